@@ -7,9 +7,9 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.purge.PurgeRequest;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.repair.BucketDigests;
-import io.kvorum.replication.repair.PurgeRequest;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.storage.engine.Appended;
@@ -231,7 +231,7 @@ public sealed interface StorageMessages {
     /** Remove reserved keys, or say whether they may be removed: answered as {@link ReservedPurgeRequest} says. */
     public record PurgeReserved(ReservedPurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
 
-    /** See {@link io.kvorum.replication.repair.ReservedRecords#dropExpiredValues}. */
+    /** See {@link io.kvorum.replication.purge.ReservedRecords#dropExpiredValues}. */
     public record DropExpiredValues(Expired kind, long untilMillis, String cursor)
             implements StorageMessages, AboutNode<String> {}
 

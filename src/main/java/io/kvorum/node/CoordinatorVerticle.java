@@ -156,7 +156,7 @@ final class CoordinatorVerticle extends VerticleBase {
         ClusterMeters.register(registry, shared.clusterClock());
         meters.watchReads(() -> begun.coordinator().waitingReads() + ofFronts(FrontService::waitingReads));
         meters.watchViews(begun.watches()::bytes);
-        meters.watchExpired(repair::expiredRecords);
+        meters.watchExpired(begun.purges()::expiredRecords);
         FunctionCounter.builder("kvorum.antientropy.compared", repair.antiEntropy(), AntiEntropy::comparedRecords)
                 .description("Records compared individually by anti-entropy")
                 .register(registry);

@@ -20,10 +20,11 @@ import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.repair.PurgeRequest;
-import io.kvorum.replication.repair.PurgeStatus;
-import io.kvorum.replication.repair.Repair;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
+import io.kvorum.replication.purge.PurgeRequest;
+import io.kvorum.replication.purge.Purges;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
+import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Ring;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * The links to all other members and joining nodes, kept in step with the topology, and the spreading of topologies: a node that hears of
  * a topology other than its own exchanges with whoever told it, until both hold the same.
  */
-public final class Peers implements TopologyListener, Repair.Nodes {
+public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nodes {
     /** The least time between two pings of {@link #recheck} to one peer. */
     public static final long RECHECK_MILLIS = 20;
 

@@ -1,7 +1,7 @@
 package io.kvorum.protocol;
 
-import io.kvorum.replication.repair.PurgeStatus;
-import io.kvorum.replication.repair.PurgeStatus.State;
+import io.kvorum.replication.quarantine.PurgeStatus;
+import io.kvorum.replication.quarantine.PurgeStatus.State;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;

@@ -7,7 +7,7 @@ import io.kvorum.json.JsonBytes;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

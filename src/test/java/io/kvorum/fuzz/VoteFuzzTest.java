@@ -7,7 +7,7 @@ import io.kvorum.protocol.ReservedPurgeCodec;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.quorum.Step;
 import io.kvorum.quorum.Vote;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Base;
 import io.kvorum.version.HybridTimestamp;

@@ -48,11 +48,11 @@ final class ClockMutants {
                     .in(REQUESTS, "clocks.requireNotAhead();", "")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("wrong-clock-forgets", "A node with a wrong clock removes records that have ended.")
-                    .in("replication/repair/ExpiredRecordPurge.java", " || !" + CONFIRMED, "")
+                    .in("replication/purge/ExpiredRecordPurge.java", " || !" + CONFIRMED, "")
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-purges", "A node with a wrong clock removes tombstones.")
-                    .in("replication/repair/TombstoneGuard.java", "|| !clock.isConfirmed()", "")
+                    .in("replication/purge/TombstoneGuard.java", "|| !clock.isConfirmed()", "")
                     .caughtByTest(
                             SCHEDULES + "#node_with_a_wrong_clock_removes_nothing_until_it_is_right", STAYS_WRONG),
             Mutant.of("wrong-clock-drops-hints", "A node with a wrong clock drops hints that have ended.")

@@ -154,7 +154,7 @@ final class MoveMutants {
                     .in(PLANNER, "if (!copying.isEmpty()) {", "if (copying.size() > 1) {")
                     .caughtByTest(EVERY_SOURCE, "one copy must be late"),
             Mutant.of("cleanup-during-a-move", "A member gives away what it has copied for the next layout.")
-                    .in("replication/repair/Cleanup.java", "!layout.get().isMoving()", "true")
+                    .in("replication/purge/Cleanup.java", "!layout.get().isMoving()", "true")
                     .caughtByTest(
                             RECORDS + "member_keeps_its_copies_while_the_switch_takes_long",
                             "the switch must be ten seconds late"),
@@ -191,7 +191,7 @@ final class MoveMutants {
             Mutant.of(
                             "purge-during-a-move",
                             "Tombstones are purged during a move, without a question to the newcomers.")
-                    .in("replication/repair/TombstonePurge.java", " && !layout.get().isMoving()", "")
+                    .in("replication/purge/TombstonePurge.java", " && !layout.get().isMoving()", "")
                     .in(TRANSFER, " && !current.layout().isMoving()", "")
                     .caughtByTest(
                             RECORDS + "tombstone_that_a_newcomer_missed_is_not_purged_during_the_move",
@@ -199,7 +199,7 @@ final class MoveMutants {
             Mutant.of(
                             "forgetting-during-a-move",
                             "Ended values are forgotten during a move, without a question to the newcomers.")
-                    .in("replication/repair/ExpiredRecordPurge.java", " || layout.get().isMoving()", "")
+                    .in("replication/purge/ExpiredRecordPurge.java", " || layout.get().isMoving()", "")
                     .caughtByTest(
                             RECORDS + "ended_value_is_forgotten_only_after_the_move", "the move must outlast a value"),
             Mutant.of(

@@ -12,7 +12,7 @@ final class Mutants {
                     QuorumMutants.ALL,
                     MemberMutants.ALL,
                     RepairMutants.ALL,
-                    RoomMutants.ALL,
+                    PurgeMutants.ALL,
                     TuningMutants.ALL,
                     PaxosMutants.ALL,
                     AddMutants.ALL,

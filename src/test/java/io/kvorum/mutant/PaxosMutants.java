@@ -9,7 +9,7 @@ final class PaxosMutants {
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
     private static final String COORDINATION = "replication/paxos/PaxosRound.java";
     private static final String RETENTION = "replication/Retention.java";
-    private static final String PURGE = "replication/repair/TombstonePurge.java";
+    private static final String PURGE = "replication/purge/TombstonePurge.java";
     private static final String QUEUES = "replication/paxos/KeyQueues.java";
     private static final String SHARED = "replication.paxos.SharedRoundsTest";
     private static final String COMBINED = "sim.paxos.CombinedRoundSchedulesTest";
@@ -84,7 +84,7 @@ final class PaxosMutants {
                     .in(RETENTION, ".latest().millis()", ageOf("record", "=="))
                     .in(PURGE, ".latest().millis()", ageOf("held.record()", "=="))
                     // The coordinator's hint would keep the key as well.
-                    .in("replication/repair/Repair.java", "unlessHinted(request, answers)", "answers")
+                    .in("replication/purge/Purges.java", "unlessHinted(request, answers)", "answers")
                     .caughtByTest(
                             SCHEDULES + "#purge_counts_the_age_of_a_key_from_its_last_promise",
                             "a key's first round must stay open during a purge"),

@@ -122,31 +122,31 @@ final class QuorumMutants {
                     .caughtBySeed(7, Promise.REPLICAS_AGREE),
             Mutant.of("comparison-of-one-page", "A comparison ends after the first page of records.")
                     .in(
-                            "replication/repair/PacedWalk.java",
+                            "replication/walk/PacedWalk.java",
                             "} else if (page.cursor() != null) {",
                             "} else if (page == null) {")
                     .caughtByTest("replication.repair.AntiEntropyTest", "simulated nodes hold less than one page"),
             Mutant.of("removed-when-one-replica-has-it", "A record is removed once one of its new replicas has it.")
-                    .in("replication/repair/Cleanup.java", "return Future.all(all)", "return Future.any(all)")
+                    .in("replication/purge/Cleanup.java", "return Future.all(all)", "return Future.any(all)")
                     .caughtByTest(
-                            "replication.repair.CleanupTest",
+                            "replication.purge.CleanupTest",
                             "comparisons bring the replicas together: only a disk lost before that could show it"),
             Mutant.of("removed-by-an-old-member-list", "A record is removed because of members that are none any more.")
-                    .in("replication/repair/Cleanup.java", "layout.get().ring() == by ?", "by != null ?")
+                    .in("replication/purge/Cleanup.java", "layout.get().ring() == by ?", "by != null ?")
                     .caughtByTest(
-                            "replication.repair.CleanupTest",
+                            "replication.purge.CleanupTest",
                             "two nodes must remove a record by two lists within milliseconds"),
             Mutant.of("purged-when-any-member-agrees", "A tombstone goes although a member holds what it superseded.")
                     .in(
-                            "replication/repair/PurgeAnswers.java",
+                            "replication/purge/PurgeAnswers.java",
                             ".allMatch(answer -> answer.get(at))",
                             ".anyMatch(answer -> answer.get(at))")
-                    .caughtByTest("replication.repair.TombstonePurgeTest", KEEPS_TOMBSTONES),
+                    .caughtByTest("replication.purge.TombstonePurgeTest", KEEPS_TOMBSTONES),
             Mutant.of(
                             "purged-while-older-is-under-way",
                             "A tombstone goes while others may pass on what the node held until then.")
                     .in(
-                            "replication/repair/TombstoneGuard.java",
+                            "replication/purge/TombstoneGuard.java",
                             "clock.nanoTime() - changedNanos <",
                             "clock.nanoTime() - clock.nanoTime() >")
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),
@@ -154,13 +154,13 @@ final class QuorumMutants {
                             "purged-while-a-crash-may-undo-it",
                             "A tombstone goes while a log still has what the node gave to others.")
                     .in(
-                            "replication/repair/TombstoneGuard.java",
+                            "replication/purge/TombstoneGuard.java",
                             "snapshotWanted = !givenAreGone.getAsBoolean();",
                             "snapshotWanted = false;")
-                    .caughtByTest("replication.repair.TombstoneGuardTest", KEEPS_TOMBSTONES),
+                    .caughtByTest("replication.purge.TombstoneGuardTest", KEEPS_TOMBSTONES),
             Mutant.of("value-purged", "An old value is removed like a tombstone.")
                     .in(
-                            "replication/repair/TombstoneGuard.java",
+                            "replication/purge/TombstoneGuard.java",
                             "(!held.hasValueAt(retention.forgettableMillis(now))\n",
                             "(held.length() > 0\n")
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),
@@ -173,8 +173,8 @@ final class QuorumMutants {
             Mutant.of(
                             "forgotten-unasked",
                             "A record of what has ended goes although nobody else can tell what it replaced.")
-                    .in("replication/repair/ExpiredRecordPurge.java", "spec.n() - spec.w() + 1)", "1)")
-                    .caughtByTest("replication.repair.ExpiredRecordPurgeTest", NOTHING_ENDS),
+                    .in("replication/purge/ExpiredRecordPurge.java", "spec.n() - spec.w() + 1)", "1)")
+                    .caughtByTest("replication.purge.ExpiredRecordPurgeTest", NOTHING_ENDS),
             Mutant.of(
                             "replaced-value-not-remembered",
                             "Nobody remembers that a value which ends replaced one that lasts.")

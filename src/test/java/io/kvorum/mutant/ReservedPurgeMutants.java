@@ -5,15 +5,15 @@ import java.util.List;
 /** How reserved keys are purged soon after their end. */
 final class ReservedPurgeMutants {
     private static final String ENGINE = "storage/engine/StorageEngine.java";
-    private static final String PURGE = "replication/repair/ReservedKeyPurge.java";
-    private static final String RECORDS = "replication/repair/ReservedRecords.java";
+    private static final String PURGE = "replication/purge/ReservedKeyPurge.java";
+    private static final String RECORDS = "replication/purge/ReservedRecords.java";
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
     private static final String SCHEDULES = "sim.paxos.ReservedPurgeSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("value-dropped-by-own-clock", "A replica drops a value that has expired by its own clock alone.")
                     .in(
-                            "replication/repair/ExpiredValueSweep.java",
+                            "replication/purge/ExpiredValueSweep.java",
                             "retention.forgettableMillis(ports.clock().wallMillis())",
                             "ports.clock().wallMillis()")
                     .caughtByTest(
@@ -27,11 +27,11 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "reserved-purge-without-silent-member",
                             "A reserved key is purged although a member gave no answer.")
-                    .in("replication/repair/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
+                    .in("replication/purge/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
                     .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::isUp)", "false")
-                    .in("replication/repair/PurgePermit.java", "unverified.isEmpty()", "true")
+                    .in("replication/purge/PurgePermit.java", "unverified.isEmpty()", "true")
                     .in(
-                            "replication/repair/IncarnationAdvance.java",
+                            "replication/quarantine/IncarnationAdvance.java",
                             "members.incarnationMonitor().isKnownToAll()",
                             "true")
                     .caughtByTest(

@@ -19,7 +19,7 @@ import io.kvorum.sim.cluster.SimProcess;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.cluster.Upgrade;
-import io.kvorum.sim.expiry.RoomAftermath;
+import io.kvorum.sim.expiry.PurgeAftermath;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.FaultPlayer;
 import io.kvorum.sim.faults.Rollback;
@@ -292,7 +292,7 @@ final class Simulation {
     }
 
     private void judgeRoom() {
-        new RoomAftermath(cluster).judge(members());
+        new PurgeAftermath(cluster).judge(members());
     }
 
     private Report report() {

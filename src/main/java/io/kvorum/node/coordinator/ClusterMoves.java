@@ -22,7 +22,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
-import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.Objects;

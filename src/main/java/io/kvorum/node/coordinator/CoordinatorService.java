@@ -34,12 +34,18 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
+import io.kvorum.replication.purge.Purges;
+import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.repair.HintedHandoff;
+import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.Repair;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.replication.watch.Watches;
 import io.kvorum.ring.Placement;
+import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -55,6 +61,8 @@ public final class CoordinatorService {
     private final ClusterViews views;
     private final Paxos paxos;
     private final Repair repair;
+    private final OldFiles oldFiles;
+    private final Purges purges;
     private final Coordinator coordinator;
     private final RequestService requests;
     private final ClusterWatches watches;
@@ -97,8 +105,8 @@ public final class CoordinatorService {
         cluster = new ClusterMembers(config, starting, address, storage, view, ports, dependents(listeners));
         Members members = cluster.members();
         PeerReplicas others = new PeerReplicas(peers(), ports.clock());
-        Replicas replicas =
-                new ClusterReplicas(settings.self(), storage, others, key -> repair().settle(key), view::quotas);
+        Replicas replicas = new ClusterReplicas(
+                settings.self(), storage, others, key -> repair().openPromises().settle(key), view::quotas);
         ReplicationPorts replication =
                 new ReplicationPorts(replicas, ports.clock(), scheduler, listeners.replication());
         Backoff backoff = NodeOptions.peerRetries(ports.entropy());
@@ -122,14 +130,14 @@ public final class CoordinatorService {
                 new VoterMonitor.Host(settings, placement, members, moves, scheduler, ports.entropy());
         paxos = new Paxos(voter, starting.voter(), replication, voters, view::layout, hints, largeReads);
         coordinator = coordinator(config, settings, replication, hints, largeReads, ports);
-        Repair.Host host = new Repair.Host(
-                members, transfer, paxos, coordinator, storage, peers(), bucketDigests(settings.self()));
-        repair = new Repair(settings, replication, host, backoff);
+        repair = repair(settings, replication, backoff);
+        oldFiles = new OldFiles(settings, replication, new OldFiles.Host(members, transfer, storage, peers()));
+        purges = purges(settings, replication);
         requests = new RequestService(coordinator, paxos.proposer(), members, storage, replication);
         ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
         watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
         HealthMonitor health = new HealthMonitor(settings, view, peers(), watches(), scheduler);
-        subsystems = List.of(transfer, members, repair, moves, paxos, watches(), health);
+        subsystems = List.of(transfer, members, repair, purges, oldFiles, moves, paxos, watches(), health);
         listenTo(members, movePorts);
 
         cluster.addTo(clusterHandlers, replication, paxos.voters(), views);
@@ -144,10 +152,11 @@ public final class CoordinatorService {
 
     private void answerPurgesAndLists() {
         clusterHandlers
-                .on(CoordinatorMessages.Purge.class, purge -> repair.purge(purge.request()))
-                .on(CoordinatorMessages.PurgeReserved.class, purge -> repair.purge(purge.request()))
-                .on(CoordinatorMessages.GetPurgeStatus.class, get -> repair.purgeStatus())
-                .on(CoordinatorMessages.GetReceived.class, get -> repair.received(get.key()))
+                .on(CoordinatorMessages.Purge.class, purge -> purges.purge(purge.request()))
+                .on(CoordinatorMessages.PurgeReserved.class, purge -> purges.purge(purge.request()))
+                .on(CoordinatorMessages.GetPurgeStatus.class, get -> oldFiles.statuses()
+                        .own())
+                .on(CoordinatorMessages.GetReceived.class, get -> oldFiles.received(get.key()))
                 .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
@@ -158,7 +167,7 @@ public final class CoordinatorService {
         Membership membership = members.membership();
         List.of(peers(), members.clocks(), members.local(), transfer, members.incarnationMonitor(), members.levels())
                 .forEach(membership::addListener);
-        repair.listeners().forEach(membership::addListener);
+        List.of(repair, purges.listener()).forEach(membership::addListener);
         // After the transfer: whoever knows the new topology must find the read gate in step with it.
         membership.addListener((after, before, now) -> view.show(after, membership.layout()));
         membership.addListener(watches());
@@ -183,6 +192,15 @@ public final class CoordinatorService {
                 () -> paxos.voters().advance());
     }
 
+    /** Stores a page of a key range. Its source may have been the only holder, so the replicas are compared afterwards. */
+    private Future<Void> receive(List<Record> records) {
+        return storage.receive(records).onSuccess(received -> {
+            if (!records.isEmpty()) {
+                repair.antiEntropy().received();
+            }
+        });
+    }
+
     private BucketDigests.Source bucketDigests(String self) {
         return (node, request) -> node.equals(self)
                 ? storage.bucketDigests(request)
@@ -196,8 +214,8 @@ public final class CoordinatorService {
         return new RangeTransfer.Ports(
                 settled -> storage.save(StateFile.SETTLED, settled),
                 peers()::transfer,
-                records -> repair.receive(records),
-                source -> repair.inheritHorizon(source),
+                this::receive,
+                source -> oldFiles.statuses().inheritHorizon(source),
                 storage::renewActor,
                 scheduler,
                 backoff,
@@ -262,6 +280,24 @@ public final class CoordinatorService {
 
     public Repair repair() {
         return repair;
+    }
+
+    private Repair repair(ReplicationSettings settings, ReplicationPorts ports, Backoff backoff) {
+        Membership membership = members().membership();
+        AntiEntropy antiEntropy =
+                new AntiEntropy(settings, ports, storage::walk, bucketDigests(settings.self()), membership::ring);
+        HintedHandoff hints = new HintedHandoff(
+                settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
+        return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos.proposer()::rewrite));
+    }
+
+    public Purges purges() {
+        return purges;
+    }
+
+    private Purges purges(ReplicationSettings settings, ReplicationPorts ports) {
+        Purges.Host host = new Purges.Host(members(), transfer, paxos, coordinator, storage, peers());
+        return new Purges(settings, ports, host, repair.hintedHandoff(), oldFiles);
     }
 
     public Watches watches() {

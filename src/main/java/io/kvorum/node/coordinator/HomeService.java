@@ -14,8 +14,9 @@ record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStora
                 .on(FrontMessages.PaxosFinish.class, write -> rounds.finish(write.request(), write.sent()))
                 .on(FrontMessages.PaxosRead.class, read -> rounds.read(read.key(), read.deadlineNanos()))
                 .on(FrontMessages.ReadReserved.class, read -> rounds.readReserved(read.key(), read.deadlineNanos()))
-                .on(FrontMessages.Settle.class, settle -> repair.settle(settle.key())
-                        .mapEmpty())
+                .on(
+                        FrontMessages.Settle.class,
+                        settle -> repair.openPromises().settle(settle.key()).mapEmpty())
                 .on(FrontMessages.AddHint.class, this::addHint)
                 .on(FrontMessages.AwaitActor.class, await -> storage.renewed())
                 .on(FrontMessages.Observe.class, this::observe)

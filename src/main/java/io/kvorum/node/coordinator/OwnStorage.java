@@ -14,13 +14,14 @@ import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.purge.PurgeRequest;
+import io.kvorum.replication.purge.PurgeStorage;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
+import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.repair.BucketDigests;
-import io.kvorum.replication.repair.PurgeRequest;
-import io.kvorum.replication.repair.RecordWalk;
-import io.kvorum.replication.repair.RepairStorage;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
+import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.ListedValue;
@@ -51,7 +52,7 @@ import java.util.stream.Collectors;
  * The coordinator's only way to this node's storage: for reads, writes, merges, walks and small files. The storage may be on
  * another loop, and nothing here relies on the order in which it takes questions. Used on the coordinator's loop.
  */
-public final class OwnStorage implements RepairStorage {
+public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     /** Storage answers or fails by itself; these only bound the wait should its loop be stuck. */
     private static final long RECORDS_TIMEOUT_MILLIS = 30_000;
 

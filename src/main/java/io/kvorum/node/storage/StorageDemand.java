@@ -3,7 +3,7 @@ package io.kvorum.node.storage;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.quorum.Step;
-import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.Record;

@@ -1,6 +1,6 @@
 package io.kvorum.replication.moves;
 
-import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.walk.RecordWalk;
 import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 

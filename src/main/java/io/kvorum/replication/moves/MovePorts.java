@@ -3,7 +3,7 @@ package io.kvorum.replication.moves;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Replicas;
-import io.kvorum.replication.repair.RecordWalk;
+import io.kvorum.replication.walk.RecordWalk;
 import io.vertx.core.Future;
 
 /** The world as moves see it. Used on the coordinator's loop. */

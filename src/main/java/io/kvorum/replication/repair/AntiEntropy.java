@@ -5,6 +5,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import java.util.Map;
 import java.util.TreeMap;

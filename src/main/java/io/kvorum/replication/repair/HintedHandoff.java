@@ -2,6 +2,7 @@ package io.kvorum.replication.repair;
 
 import io.kvorum.cluster.Backoff;
 import io.kvorum.replication.Hints;
+import io.kvorum.replication.RecentKeys;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -103,7 +104,7 @@ public final class HintedHandoff implements Hints {
     }
 
     /** Whether a hint may still bring a value of this key to a replica. */
-    boolean mayDeliverValue(String key) {
+    public boolean mayDeliverValue(String key) {
         return sent.wasNotedWithin(key, settings.retention().underWayMillis())
                 || missed.values().stream()
                         .anyMatch(queue -> hasValue(queue.records.get(key)) || hasValue(queue.inFlight.get(key)));

@@ -15,7 +15,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
-import io.kvorum.replication.repair.PurgeRequest;
+import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.sim.runtime.SimClock;
 import io.kvorum.sim.runtime.SimNetwork;
 import io.kvorum.sim.runtime.SimTime;

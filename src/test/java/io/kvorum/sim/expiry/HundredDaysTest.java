@@ -33,7 +33,7 @@ class HundredDaysTest {
     @EnumSource(EngineType.class)
     @Tag("long")
     void room_and_reads_grow_only_with_the_live_data(EngineType engine) {
-        RoomScript script = new RoomScript(
+        PurgeScript script = new PurgeScript(
                 engine,
                 "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
         List<Day> days =
@@ -46,10 +46,10 @@ class HundredDaysTest {
             assertThat(day.bytes()).isLessThanOrEqualTo(first.bytes() * 11 / 10 + moreKeys * BYTES_PER_KEY);
             assertThat(day.rowsRead()).isLessThanOrEqualTo(first.rowsRead() * 13 / 10 + moreKeys * ROWS_PER_KEY);
         });
-        new RoomAftermath(script.cluster).judge(script.cluster.nodes());
+        new PurgeAftermath(script.cluster).judge(script.cluster.nodes());
     }
 
-    private static Day live(RoomScript script, int number) {
+    private static Day live(PurgeScript script, int number) {
         long begun = script.cluster.time().nowNanos();
         long rowsBefore = script.a.process().rowsRead();
         script.pass(5);
@@ -58,7 +58,7 @@ class HundredDaysTest {
         }
         script.pass(AWAKE_SECONDS);
         long rowsRead = script.a.process().rowsRead() - rowsBefore;
-        long bytes = new RoomAftermath(script.cluster)
+        long bytes = new PurgeAftermath(script.cluster)
                 .records(script.a).stream()
                         .mapToLong(record -> record.line().length)
                         .sum();
@@ -66,20 +66,20 @@ class HundredDaysTest {
         script.cluster
                 .time()
                 .skip(begun
-                        + DAY_SECONDS * RoomScript.SECOND
+                        + DAY_SECONDS * PurgeScript.SECOND
                         - script.cluster.time().nowNanos());
         return new Day(number, script.a.process().storage().keyCount(), bytes, rowsRead);
     }
 
-    private static void work(RoomScript script, String id) {
+    private static void work(PurgeScript script, String id) {
         script.put("session" + id, VALUE);
         script.expire("session" + id, 10);
         script.delete("uncached" + id);
         script.delete("cache" + id);
-        script.write("cache" + id, VALUE, RoomScript.ttl(RequestOptions.NONE, 10));
-        script.write("idempotency" + id, VALUE, RoomScript.ttl(RoomScript.IF_ABSENT, 3_600));
-        script.write("lock" + id, "owner", RoomScript.ttl(RoomScript.IF_ABSENT, 15));
+        script.write("cache" + id, VALUE, PurgeScript.ttl(RequestOptions.NONE, 10));
+        script.write("idempotency" + id, VALUE, PurgeScript.ttl(PurgeScript.IF_ABSENT, 3_600));
+        script.write("lock" + id, "owner", PurgeScript.ttl(PurgeScript.IF_ABSENT, 15));
         script.delete("lock" + id);
-        script.write("invoice" + id, VALUE, RoomScript.ttl(RequestOptions.NONE, 90L * DAY_SECONDS));
+        script.write("invoice" + id, VALUE, PurgeScript.ttl(RequestOptions.NONE, 90L * DAY_SECONDS));
     }
 }

@@ -19,9 +19,9 @@ class QuotaSchedulesTest {
     private static final int LIMIT = 6_000;
     private static final String JOB = "jobs/" + "k".repeat(400);
 
-    private static RoomScript withQuota(EngineType engine, String policy) {
-        RoomScript script =
-                new RoomScript(engine, "{'tombstones':{'keepSeconds':864000},'conflicts':'" + policy + "'}");
+    private static PurgeScript withQuota(EngineType engine, String policy) {
+        PurgeScript script =
+                new PurgeScript(engine, "{'tombstones':{'keepSeconds':864000},'conflicts':'" + policy + "'}");
         script.cluster
                 .nodes()
                 .forEach(node -> node.process().storage().setQuotas(List.of(new Quota("jobs/", LIMIT, false))));
@@ -34,7 +34,7 @@ class QuotaSchedulesTest {
     }
 
     /** Stores jobs and ends each, until one is refused. Yields the refusal. */
-    private static Throwable fill(RoomScript script, RequestOptions options, Consumer<String> end) {
+    private static Throwable fill(PurgeScript script, RequestOptions options, Consumer<String> end) {
         for (int i = 0; i < 100; i++) {
             Throwable refusal = script.tryWrite(script.a, JOB + i, "v", options);
             if (refusal != null) {
@@ -46,7 +46,7 @@ class QuotaSchedulesTest {
         throw new AssertionError("The quota refused nothing");
     }
 
-    private static void awaitEmptyQuota(RoomScript script) {
+    private static void awaitEmptyQuota(PurgeScript script) {
         script.within(60, "every quota is empty", () -> script.cluster.nodes().stream()
                 .allMatch(node -> usage(node).usedBytes() == 0));
         assertThat(usage(script.a).isFull()).isFalse();
@@ -56,7 +56,7 @@ class QuotaSchedulesTest {
     @ParameterizedTest
     @CsvSource({"MEMORY, lww", "DISK, lww", "MEMORY, siblings"})
     void deleted_keys_free_their_quota_and_other_tombstones_stay(EngineType engine, String policy) {
-        RoomScript script = withQuota(engine, policy);
+        PurgeScript script = withQuota(engine, policy);
         script.delete("other");
         fill(script, RequestOptions.NONE, script::delete);
         assertThat(usage(script.a).isFull()).isTrue();
@@ -69,7 +69,7 @@ class QuotaSchedulesTest {
     @ParameterizedTest
     @EnumSource(EngineType.class)
     void values_that_were_made_to_expire_free_their_quota(EngineType engine) {
-        RoomScript script = withQuota(engine, "lww");
+        PurgeScript script = withQuota(engine, "lww");
         fill(script, RequestOptions.NONE, key -> script.expire(key, 1));
 
         awaitEmptyQuota(script);
@@ -78,23 +78,23 @@ class QuotaSchedulesTest {
     @ParameterizedTest
     @EnumSource(EngineType.class)
     void reserved_keys_that_began_with_a_plain_write_free_their_quota(EngineType engine) {
-        RoomScript script = withQuota(engine, "lww");
-        fill(script, RequestOptions.NONE, key -> script.write(key, null, RoomScript.IF_PRESENT));
+        PurgeScript script = withQuota(engine, "lww");
+        fill(script, RequestOptions.NONE, key -> script.write(key, null, PurgeScript.IF_PRESENT));
 
         awaitEmptyQuota(script);
     }
 
     @Test
     void reserved_keys_free_their_quota() {
-        RoomScript script = withQuota(EngineType.MEMORY, "lww");
-        fill(script, RoomScript.IF_ABSENT, script::delete);
+        PurgeScript script = withQuota(EngineType.MEMORY, "lww");
+        fill(script, PurgeScript.IF_ABSENT, script::delete);
 
         awaitEmptyQuota(script);
     }
 
     @Test
     void half_empty_quota_keeps_its_tombstones_until_it_refuses_a_write() {
-        RoomScript script = withQuota(EngineType.DISK, "lww");
+        PurgeScript script = withQuota(EngineType.DISK, "lww");
         for (int i = 0; usage(script.a).usedBytes() < LIMIT / 2; i++) {
             script.delete(JOB + i);
         }
@@ -111,7 +111,7 @@ class QuotaSchedulesTest {
 
     @Test
     void refusal_names_the_member_that_prevents_the_purge() {
-        RoomScript script = withQuota(EngineType.MEMORY, "lww");
+        PurgeScript script = withQuota(EngineType.MEMORY, "lww");
         script.c.kill();
         script.pass(10);
 

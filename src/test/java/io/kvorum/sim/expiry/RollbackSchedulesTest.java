@@ -28,12 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollbackSchedulesTest {
     private static final MemorySettings SMALL = new MemorySettings(4_000, 1 << 20, 0, 0, 2_048);
 
-    private RoomScript script;
+    private PurgeScript script;
 
     /** Yields files of the second node with one key that stays, and one that has been deleted and purged since. */
     private Map<String, byte[]> filesFromBeforePurge(EngineType engine, String policy, boolean reserved) {
-        script = new RoomScript(engine, Tuning.AMPLE_MEMORY, 2, "{'conflicts':'" + policy + "'}");
-        RequestOptions options = reserved ? RoomScript.IF_ABSENT : RequestOptions.NONE;
+        script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, 2, "{'conflicts':'" + policy + "'}");
+        RequestOptions options = reserved ? PurgeScript.IF_ABSENT : RequestOptions.NONE;
         script.write("used", "voucher", options);
         script.write("kept", "v", options);
         script.pass(1);
@@ -97,7 +97,7 @@ class RollbackSchedulesTest {
 
     @Test
     void node_notices_forgotten_writes_without_any_purge_and_keeps_the_only_copy() {
-        script = new RoomScript(EngineType.MEMORY, "{}");
+        script = new PurgeScript(EngineType.MEMORY, "{}");
         script.pass(15);
         script.ask(
                 script.b,
@@ -116,10 +116,10 @@ class RollbackSchedulesTest {
 
     @Test
     void crash_while_advancing_is_not_taken_for_a_rollback() {
-        script = new RoomScript(EngineType.MEMORY, "{}");
+        script = new PurgeScript(EngineType.MEMORY, "{}");
         for (int operation = 0; operation < 8; operation++) {
             script.put("key", "v" + operation);
-            script.cluster.time().run(RoomScript.SECOND / 10);
+            script.cluster.time().run(PurgeScript.SECOND / 10);
             script.b.crashInDiskWork(operation, true);
             script.pass(4);
             script.b.losePower();
@@ -131,8 +131,8 @@ class RollbackSchedulesTest {
 
     @Test
     void nothing_is_purged_while_a_member_could_vouch_for_the_old_files() {
-        script = new RoomScript(EngineType.MEMORY, "{}");
-        script.write("used", "voucher", RoomScript.IF_ABSENT);
+        script = new PurgeScript(EngineType.MEMORY, "{}");
+        script.write("used", "voucher", PurgeScript.IF_ABSENT);
         script.cut(script.b, script.c, true);
         script.delete("used");
 
@@ -163,7 +163,7 @@ class RollbackSchedulesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void value_of_a_majority_outlasts_a_rollback_beside_a_full_replica(boolean ofAllDisks) {
-        script = new RoomScript(EngineType.MEMORY, "{}");
+        script = new PurgeScript(EngineType.MEMORY, "{}");
         script.c.kill();
         script.c.limitMemory(SMALL);
         script.startAll();
@@ -236,7 +236,7 @@ class RollbackSchedulesTest {
 
     @Test
     void directories_that_inherited_nothing_learn_the_age_of_their_cluster_at_the_next_purge() {
-        script = new RoomScript(EngineType.MEMORY, "{}");
+        script = new PurgeScript(EngineType.MEMORY, "{}");
         script.put("used", "voucher");
         script.pass(1);
         Map<String, byte[]> files = script.b.backup();
@@ -267,7 +267,7 @@ class RollbackSchedulesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void files_of_a_node_that_was_alone_are_checked_by_the_present_members(boolean crashes) {
-        script = new RoomScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, 2, "{}");
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, 2, "{}");
         script.write("used", "voucher", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE));
         script.pass(1);
         Map<String, byte[]> files = script.a.backup();
@@ -361,7 +361,7 @@ class RollbackSchedulesTest {
     /** At the first level no member list says that all members have taken over from a node that has left. */
     @Test
     void rebuilt_node_takes_no_purged_value_from_a_node_that_has_left() {
-        script = new RoomScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{'cluster':{'maxLevel':1}}");
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 1, "{'cluster':{'maxLevel':1}}");
         script.put("used", "voucher");
         script.join();
         script.start();

@@ -8,7 +8,7 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.replication.repair.ReservedPurgeRequest;
+import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.faults.FaultPlayer;

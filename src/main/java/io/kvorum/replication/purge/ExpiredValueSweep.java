@@ -1,0 +1,75 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Retention;
+import io.kvorum.storage.table.Expired;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Frees values, or receipts, once they have expired by every clock. A tombstone keeps the dot, timestamp and promise until the record is
+ * purged. The node asks nobody, so this works while members are down. Used on the coordinator's loop.
+ */
+final class ExpiredValueSweep {
+    private static final long REST_MILLIS = 2;
+
+    private final Expired kind;
+    private final long delayMillis;
+    private final Retention retention;
+    private final ReplicationPorts ports;
+    private final BooleanSupplier enabled;
+    private final PurgeStorage storage;
+    private Scheduler.Cancellable next = () -> {};
+    private boolean stopped;
+
+    /**
+     * @param delayMillis how long a record must have been due by every clock
+     * @param enabled whether all members know that such a tombstone wins over the value, and this node knows the time
+     */
+    ExpiredValueSweep(
+            Expired kind,
+            long delayMillis,
+            Retention retention,
+            ReplicationPorts ports,
+            BooleanSupplier enabled,
+            PurgeStorage storage) {
+        this.kind = kind;
+        this.delayMillis = delayMillis;
+        this.retention = retention;
+        this.ports = ports;
+        this.enabled = enabled;
+        this.storage = storage;
+    }
+
+    /** Begins to look for such values; to be called once. */
+    void start() {
+        later(ExpiredRecordPurge.EVERY_MILLIS, null);
+    }
+
+    /** Frees nothing more. */
+    void stop() {
+        stopped = true;
+        next.cancel();
+    }
+
+    private void later(long millis, String from) {
+        if (!stopped) {
+            next = ports.scheduler().after(millis, () -> sweep(from));
+        }
+    }
+
+    private void sweep(String from) {
+        if (!enabled.getAsBoolean()) {
+            start();
+            return;
+        }
+        long until = retention.forgettableMillis(ports.clock().wallMillis()) - delayMillis;
+        storage.dropExpiredValues(kind, until, from).onComplete((cursor, failure) -> {
+            if (failure != null || cursor == null) {
+                start();
+            } else {
+                later(REST_MILLIS, cursor);
+            }
+        });
+    }
+}

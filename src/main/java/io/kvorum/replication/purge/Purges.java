@@ -1,0 +1,156 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Retention;
+import io.kvorum.replication.Subsystem;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.paxos.Paxos;
+import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.repair.HintedHandoff;
+import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.Ring;
+import io.kvorum.storage.table.Expired;
+import io.kvorum.version.Level;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** The entry to this package: all background work that removes records. */
+public final class Purges implements Subsystem {
+    /** {@link ExpiredRecordPurge} removes most plain records whole, which needs no write, so it gets the first turn. */
+    private static final long PLAIN_SWEEP_DELAY_MILLIS = ExpiredRecordPurge.EVERY_MILLIS * 3 / 2;
+
+    private final Host host;
+    private final HintedHandoff hintedHandoff;
+    private final OldFiles oldFiles;
+    private final Cleanup cleanup;
+    private final TombstonePurge tombstones;
+    private final ExpiredRecordPurge expiredRecordPurge;
+    private final List<ExpiredValueSweep> sweeps;
+    private final EarlyPurge earlyPurge;
+    private final ReservedKeyPurge reservedKeys;
+
+    /** The calls to other members that purges need. */
+    public interface Nodes extends TombstonePurge.Nodes {
+        /** Yields the response that {@link ReservedPurgeRequest} describes. */
+        Future<List<Boolean>> purge(Member member, ReservedPurgeRequest request);
+    }
+
+    /** The other parts of the node that this package uses. */
+    public record Host(
+            Members members,
+            RangeTransfer transfer,
+            Paxos paxos,
+            Coordinator coordinator,
+            PurgeStorage storage,
+            Nodes peers) {}
+
+    public Purges(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Host host,
+            HintedHandoff hintedHandoff,
+            OldFiles oldFiles) {
+        this.host = host;
+        this.hintedHandoff = hintedHandoff;
+        this.oldFiles = oldFiles;
+        PurgeStorage storage = host.storage();
+        Membership membership = host.members().membership();
+        TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
+                node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
+        RecordWalk confirmed = (wanted, cursor) -> oldFiles.ifConfirmed(() -> storage.walk(wanted, cursor));
+        cleanup = new Cleanup(settings, ports, confirmed, this::giveAway, membership::layout);
+        tombstones = new TombstonePurge(
+                settings,
+                ports,
+                storage::tombstones,
+                all,
+                oldFiles.statuses()::verifyAndInheritAge,
+                membership::layout);
+        expiredRecordPurge = new ExpiredRecordPurge(
+                settings, ports, until -> storage.expired(Expired.RECORDS, until), storage::forget, membership::layout);
+        earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
+        reservedKeys = new ReservedKeyPurge(settings, ports, host, oldFiles);
+        sweeps = sweeps(settings.retention(), ports);
+    }
+
+    private List<ExpiredValueSweep> sweeps(Retention retention, ReplicationPorts ports) {
+        BooleanSupplier anyKey = () -> host.members().levels().isReached(Level.RETRYABLE_WRITES)
+                && ports.clock().isConfirmed();
+        BooleanSupplier reserved = () -> anyKey.getAsBoolean() || reservedKeys.mayRemove();
+        // Receipts stay for the longest request by every clock. A sweep waits for twice the skew, and once is enough
+        // here.
+        long receiptsDelay = retention.longestRequestMillis() - retention.timelyMillis();
+        return List.of(
+                new ExpiredValueSweep(Expired.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),
+                new ExpiredValueSweep(
+                        Expired.PLAIN_VALUES, PLAIN_SWEEP_DELAY_MILLIS, retention, ports, anyKey, host.storage()),
+                new ExpiredValueSweep(Expired.RECEIPTS, receiptsDelay, retention, ports, anyKey, host.storage()));
+    }
+
+    private Future<Boolean> giveAway(Replicas.Held held) {
+        return host.paxos().gate().keeps(held.record())
+                ? Future.succeededFuture(false)
+                : host.storage().remove(held);
+    }
+
+    @Override
+    public void start(Topology inForce, Ring ring) {
+        cleanup.start();
+        tombstones.start();
+        expiredRecordPurge.start();
+        sweeps.forEach(ExpiredValueSweep::start);
+        reservedKeys.start();
+        earlyPurge.start();
+    }
+
+    @Override
+    public void stop() {
+        cleanup.stop();
+        tombstones.stop();
+        expiredRecordPurge.stop();
+        sweeps.forEach(ExpiredValueSweep::stop);
+        reservedKeys.stop();
+        earlyPurge.stop();
+    }
+
+    /** Answers a member, this node included, as {@link PurgeRequest} says. */
+    public Future<List<Boolean>> purge(PurgeRequest request) {
+        return oldFiles.advance()
+                .ifWitnessed(
+                        () -> host.transfer().allowsPurge() ? host.storage().purge(request) : Future.succeededFuture())
+                .map(answers -> answers == null || request.remove() ? answers : unlessHinted(request, answers));
+    }
+
+    private List<Boolean> unlessHinted(PurgeRequest request, List<Boolean> answers) {
+        return IntStream.range(0, answers.size())
+                .mapToObj(at -> answers.get(at)
+                        && !hintedHandoff.mayDeliverValue(
+                                request.tombstones().get(at).key()))
+                .toList();
+    }
+
+    /** Answers a member as {@link ReservedPurgeRequest} says. */
+    public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
+        return reservedKeys.answer(request);
+    }
+
+    /** The number of expired records that this node still holds. Callable from any thread. */
+    public long expiredRecords() {
+        return expiredRecordPurge.waiting();
+    }
+
+    /** The part of this package that must be told of each change of members. */
+    public TopologyListener listener() {
+        return cleanup;
+    }
+}

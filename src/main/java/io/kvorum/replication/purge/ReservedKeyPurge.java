@@ -1,0 +1,182 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.walk.PacedWalk;
+import io.kvorum.ring.Ring;
+import io.kvorum.storage.table.Expired;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Level;
+import io.kvorum.version.ReservedKeys;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Frees the memory of reserved keys soon after they have expired or were deleted. Idempotency keys and a lock for each order would
+ * fill a node long before {@link TombstonePurge} comes to them. Used on the coordinator's loop.
+ */
+final class ReservedKeyPurge {
+    /** Floors are whole seconds, so that one walk seldom has to write the floor more than once. */
+    private static final long FLOOR_STEP_MILLIS = 1_000;
+
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Purges.Host host;
+    private final Membership membership;
+    private final OldFiles oldFiles;
+    private Scheduler.Cancellable next = () -> {};
+    private PacedWalk walk;
+
+    ReservedKeyPurge(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host, OldFiles oldFiles) {
+        this.oldFiles = oldFiles;
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        this.membership = host.members().membership();
+    }
+
+    /**
+     * Whether the cluster has the level for it, and this node knows the time. Where siblings are kept, promises mean nothing, and such
+     * keys go as all others do.
+     */
+    boolean mayRemove() {
+        return settings.policy() == ConflictPolicy.LWW
+                && host.members().levels().isReached(Level.PROMISE_FLOOR)
+                && ports.clock().isConfirmed();
+    }
+
+    /** Not while the voters change or key ranges are on their way here: a node that nobody asked could hand an old value over. */
+    private boolean mayPurge() {
+        return mayRemove() && host.paxos().gate().isAtRest() && host.transfer().isAtRest();
+    }
+
+    /** Answers a member, this node included, as {@link ReservedPurgeRequest} says. */
+    Future<List<Boolean>> answer(ReservedPurgeRequest request) {
+        return mayPurge()
+                ? oldFiles.advance()
+                        .ifWitnessed(() -> host.storage().purge(request))
+                        .map(answers -> mayPurge() ? answers : null)
+                : Future.succeededFuture();
+    }
+
+    private Future<List<Boolean>> ask(String node, ReservedPurgeRequest request) {
+        return node.equals(settings.self())
+                ? answer(request)
+                : membership
+                        .topology()
+                        .find(node)
+                        .map(member -> host.peers().purge(member, request))
+                        .orElseGet(Future::succeededFuture);
+    }
+
+    /** Begins to look for such keys, unless tombstones are kept for ever; to be called once. */
+    void start() {
+        if (settings.retention().isLimited()) {
+            next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::begin);
+        }
+    }
+
+    /** Removes nothing more. */
+    void stop() {
+        next.cancel();
+        if (walk != null) {
+            walk.stop();
+        }
+    }
+
+    private void begin() {
+        // A member whose clock is behind by all that is allowed must still accept the floor.
+        long behind = settings.retention().forgettableMillis(ports.clock().wallMillis());
+
+        long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
+        walk = new PacedWalk(ports, host.storage().expired(Expired.RESERVED_KEYS, since), new Visit(membership.ring()));
+        walk.start();
+    }
+
+    /** One walk over all such keys, by one ring. Every node walks: the first to come to a key removes it for all. */
+    private final class Visit implements PacedWalk.Visitor {
+        private final Ring by;
+        private final PurgePermit permit = new PurgePermit(oldFiles.statuses()::verifyAndInheritAge);
+        private boolean someAreSilent;
+
+        Visit(Ring by) {
+            this.by = by;
+        }
+
+        @Override
+        public boolean wants(String key) {
+            return true;
+        }
+
+        @Override
+        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+            return permit.whenGranted(part, () -> purge(records, part));
+        }
+
+        private Future<?> purge(List<Replicas.Held> records, PacedWalk.Part part) {
+            long floor = floorAbove(records);
+            List<String> keys =
+                    records.stream().map(held -> held.record().key()).toList();
+            return askAll(new ReservedPurgeRequest(floor, keys, false), part).compose(answers -> {
+                if (!answers.areComplete() || isDone()) {
+                    return Future.succeededFuture();
+                }
+                List<String> agreed = answers.agreed(keys);
+                return Future.join(remove(floor, agreed, part), repair(keys, Set.copyOf(agreed)));
+            });
+        }
+
+        /** No higher than these keys need: a floor that a wrong clock had raised would push all later rounds into the future. */
+        private long floorAbove(List<Replicas.Held> records) {
+            long latest = records.stream()
+                    .mapToLong(
+                            held -> ReservedKeys.unusedSinceMillis(held.record().versioned()))
+                    .max()
+                    .orElse(0);
+            return (latest + FLOOR_STEP_MILLIS - 1) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
+        }
+
+        private Future<?> remove(long floor, List<String> agreed, PacedWalk.Part part) {
+            if (agreed.isEmpty()) {
+                return Future.succeededFuture();
+            }
+            return askAll(new ReservedPurgeRequest(floor, agreed, true), part)
+                    .onSuccess(answers -> ports.listener().purged(answers.removed(agreed)));
+        }
+
+        /** A member that objects has mostly missed the last write, and nobody may read the key again to mend that. */
+        private Future<?> repair(List<String> keys, Set<String> agreed) {
+            return Future.join(keys.stream()
+                    .filter(key -> !agreed.contains(key))
+                    .map(host.coordinator()::repair)
+                    .toList());
+        }
+
+        private Future<PurgeAnswers> askAll(ReservedPurgeRequest request, PacedWalk.Part part) {
+            return PurgeAnswers.askAll(by, part, node -> ask(node, request));
+        }
+
+        @Override
+        public void giveUp(Set<String> nodes) {
+            someAreSilent = true;
+        }
+
+        @Override
+        public boolean isDone() {
+            return someAreSilent
+                    || membership.ring() != by
+                    || !mayPurge()
+                    || !by.nodes().stream().allMatch(ports.replicas()::isUp);
+        }
+
+        @Override
+        public void ended(boolean whole) {
+            start();
+        }
+    }
+}

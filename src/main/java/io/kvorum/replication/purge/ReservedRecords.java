@@ -1,0 +1,87 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.port.Clock;
+import io.kvorum.replication.Retention;
+import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.storage.table.Expired;
+import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.version.Level;
+import io.kvorum.version.Record;
+import io.kvorum.version.ReservedKeys;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The storage's part in {@link ExpiredValueSweep} and {@link ReservedKeyPurge}. Used on the storage loop. */
+public final class ReservedRecords {
+    /** Values that are dropped in one go: a millisecond or two. */
+    private static final int AT_ONCE = 128;
+
+    private final StorageEngine engine;
+    private final TombstoneGuard old;
+    private final Retention retention;
+    private final Clock clock;
+
+    public ReservedRecords(StorageEngine engine, TombstoneGuard old, Retention retention, Clock clock) {
+        this.engine = engine;
+        this.old = old;
+        this.retention = retention;
+        this.clock = clock;
+    }
+
+    /**
+     * Replaces some of the values that had expired at this time by tombstones. These are logged: a reader may have been told that the
+     * value is gone, so no crash may bring it back.
+     *
+     * @param from null at first, and then what the call before yielded
+     * @return yields where to go on, or null when that was all, once the tombstones are on disk
+     */
+    public Future<String> dropExpiredValues(Expired kind, long untilMillis, String from) {
+        List<Record> tombstones = new ArrayList<>();
+        String cursor = engine.expired(kind, from, untilMillis, key -> true, stored -> {
+            Record record = stored.record();
+            tombstones.add(Record.of(record.key(), kind.swept(record.versioned(), untilMillis)));
+            return tombstones.size() < AT_ONCE;
+        });
+        long last = 0;
+        for (Record tombstone : tombstones) {
+            last = Math.max(last, engine.receive(tombstone).sequence());
+        }
+        Promise<String> durable = Promise.promise();
+        engine.whenDurable(last, failure -> durable.complete(cursor, failure));
+        return durable.future();
+    }
+
+    /** Answers as {@link ReservedPurgeRequest} says. */
+    public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
+        if (engine.level() < Level.PROMISE_FLOOR.number()
+                || !retention.isLimited()
+                || request.floorMillis() > retention.highestFloorMillis(clock.wallMillis())
+                || old.awaitsSnapshot()) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> raised = Promise.promise();
+        engine.raisePromiseFloor(request.floorMillis(), failure -> raised.complete(null, failure));
+        return raised.future().map(durable -> old.awaitsSnapshot() ? null : answers(request));
+    }
+
+    private List<Boolean> answers(ReservedPurgeRequest request) {
+        List<Boolean> answers = new ArrayList<>(request.keys().size());
+        for (String key : request.keys()) {
+            StoredRecord held = engine.find(key);
+            boolean unused = !engine.isPending(key) && (held == null || isUnused(held, request.floorMillis()));
+
+            answers.add(unused && (!request.remove() || (held != null && engine.remove(key, held.digest()))));
+        }
+        return answers;
+    }
+
+    private boolean isUnused(StoredRecord held, long sinceMillis) {
+        Versioned state = held.record().versioned();
+        return ReservedKeys.unusedSinceMillis(state) <= sinceMillis
+                && (!state.wasWritten()
+                        || old.isWitnessed(held.key(), state.latest().millis()));
+    }
+}

@@ -1,0 +1,237 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
+import io.kvorum.replication.RecentKeys;
+import io.kvorum.replication.Retention;
+import io.kvorum.replication.purge.PurgeRequest.Tombstone;
+import io.kvorum.replication.quarantine.IncarnationAdvance;
+import io.kvorum.storage.engine.Appended;
+import io.kvorum.storage.engine.StorageEngine;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.storage.snapshot.SnapshotResult;
+import io.kvorum.storage.table.StoredRecord;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Level;
+import io.kvorum.version.Record;
+import io.kvorum.version.RecordDigest;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Removes old tombstones. Refuses to for a while after a start, and after this node replaced something by an old record or
+ * removed what others have taken over: whoever read the former state here may still be passing it on, and only the tombstone
+ * tells that it was deleted. Used on the storage loop.
+ */
+public final class TombstoneGuard {
+    /** The horizon rises in such steps, so that one walk seldom has to write it twice. */
+    private static final long HORIZON_STEP_MILLIS = 10_000;
+
+    private final StorageEngine engine;
+    private final Retention retention;
+    private final Clock clock;
+
+    /** Keys whose value was replaced here much later than the timestamp of its replacement says. */
+    private final RecentKeys replacedLate;
+    /** When something was last replaced or removed of which others may still be passing on the former state. */
+    private long changedNanos;
+    /** Whether the records that were removed because others have taken them over are in no file any more. */
+    private BooleanSupplier givenAreGone = () -> true;
+
+    /** Whether tombstones wait for a snapshot without what was given away. */
+    private boolean snapshotWanted;
+
+    public TombstoneGuard(StorageEngine engine, Retention retention, Clock clock) {
+        this.engine = engine;
+        this.retention = retention;
+        this.clock = clock;
+        this.replacedLate = new RecentKeys(clock);
+        if (retention.isLimited()) {
+            engine.beforeCommit(this::noteLateWrites);
+        }
+        // What this node did before it started is not known.
+        changed();
+    }
+
+    private void changed() {
+        changedNanos = clock.nanoTime();
+    }
+
+    private void noteLateWrites(List<Record> records) {
+        long now = clock.wallMillis();
+        for (Record record : records) {
+            Versioned state = record.versioned();
+            if (now - state.latest().millis() > retention.timelyMillis()
+                    && state.shownAt(Expiry.NEVER_MILLIS - 1).values().isEmpty()) {
+                StoredRecord before = engine.find(record.key());
+                if (before != null && before.hasValueAt(retention.forgettableMillis(now))) {
+                    replacedLate.note(record.key());
+                }
+            }
+        }
+    }
+
+    /** Whether this node has replaced no value of a key for so long, given the time of the key's last write. */
+    private boolean isQuiet(String key, long writtenMillis, long forMillis) {
+        return clock.wallMillis() - writtenMillis >= retention.timelyMillis() + forMillis
+                && !replacedLate.wasNotedWithin(key, forMillis);
+    }
+
+    /** Whether the members would recognize any copy of this node's files that has an earlier value of the key. */
+    boolean isWitnessed(String key, long writtenMillis) {
+        return !keepsHorizon() || isQuiet(key, writtenMillis, IncarnationAdvance.LAG_MILLIS);
+    }
+
+    private boolean keepsHorizon() {
+        return engine.level() >= Level.RETRYABLE_WRITES.number();
+    }
+
+    /** Merges a record of another node. */
+    public Appended merge(Record record, Function<Record, Appended> into) {
+        // Where nothing was held nobody can have fetched what the record supersedes. A record without writes, such as
+        // the announcement of a repeat, has no age and supersedes nothing.
+        boolean replaces = record.versioned().wasWritten()
+                && retention.isOld(record, clock.wallMillis())
+                && (engine.isPending(record.key()) || engine.find(record.key()) != null);
+        Appended appended = into.apply(record);
+        if (replaces && appended.sequence() != 0) {
+            // Until then the former state is what others read here.
+            engine.whenDurable(appended.sequence(), failure -> changed());
+        }
+        return appended;
+    }
+
+    /**
+     * Merges what a node offers that has left: nobody asked it before the tombstones of its old records were removed.
+     *
+     * @throws KvorumException INVALID_REQUEST when the record holds an old value
+     */
+    public Appended mergeYoung(Record record) {
+        long purged = engine.purgeFiles().horizon().tombstonesMillis();
+        if (retention.holdsOldValue(record, clock.wallMillis())
+                || record.versioned().values().stream()
+                        .anyMatch(value -> value.timestamp().millis() <= purged)) {
+            throw new KvorumException(
+                    FailureCode.INVALID_REQUEST,
+                    "The write was rejected because it was sent through a node that is no longer a member and may"
+                            + " have stale data. Send the request to a current member");
+        }
+        return engine.merge(record);
+    }
+
+    /** Removes a record that others have taken, unless it has changed; says whether it did. */
+    public boolean giveAway(String key, RecordDigest digest) {
+        boolean gone = engine.remove(key, digest);
+        if (gone) {
+            changed();
+            givenAreGone = engine.removalsAreDurable();
+        }
+        return gone;
+    }
+
+    /**
+     * Takes a snapshot when one is due, or when tombstones wait for it. To ask for these begins none: all members are asked at the same
+     * moment, and would write all that they hold together.
+     */
+    public void snapshot(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
+        if (snapshotWanted && awaitsSnapshot()) {
+            engine.snapshot(done, failed);
+        } else {
+            engine.shortenLog(done, failed);
+        }
+    }
+
+    /** Answers as {@link PurgeRequest} says. */
+    public Future<List<Boolean>> purge(PurgeRequest request) {
+        if (request.remove() || !keepsHorizon()) {
+            return Future.succeededFuture(answers(request));
+        }
+        List<Boolean> answers = answers(request);
+        if (answers == null) {
+            return Future.succeededFuture();
+        }
+        OptionalLong latest = IntStream.range(0, answers.size())
+                .filter(answers::get)
+                .mapToLong(at -> request.tombstones().get(at).millis())
+                .max();
+        return latest.isEmpty()
+                ? Future.succeededFuture(answers)
+                : raiseHorizon(latest.getAsLong()).map(answers);
+    }
+
+    /** A tombstone that goes early may be that of a reserved key, and the promise floor must then stand in for its promise. */
+    private Future<Void> raiseHorizon(long deletedMillis) {
+        long step = Math.max(1, Math.min(HORIZON_STEP_MILLIS, retention.longestRequestMillis()));
+        long horizon = (deletedMillis / step + 1) * step;
+        Future<Void> raised =
+                Future.future(done -> engine.purgeFiles().raise(horizon, failure -> done.complete(null, failure)));
+        return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
+                ? raised
+                : raised.compose(durable -> Future.future(
+                        done -> engine.raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
+    }
+
+    /** Adopts another node's horizon. Below the level that has its file, it is written when the level rises. */
+    public Future<Void> inherit(PurgeHorizon horizon) {
+        engine.purgeFiles().inherit(horizon);
+        return keepsHorizon()
+                ? Future.future(done -> engine.purgeFiles().save(failure -> done.complete(null, failure)))
+                : Future.succeededFuture();
+    }
+
+    /** The node that asks decides whether tombstones go early. This one checks that it is safe. */
+    private boolean isOldEnough(String key, long deletedMillis) {
+        return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
+                || (keepsHorizon() && isQuiet(key, deletedMillis, retention.underWayMillis()));
+    }
+
+    private List<Boolean> answers(PurgeRequest request) {
+        if (!retention.isLimited()
+                || !clock.isConfirmed()
+                || clock.nanoTime() - changedNanos < TimeUnit.MILLISECONDS.toNanos(retention.underWayMillis())) {
+            return null;
+        }
+        if (awaitsSnapshot()) {
+            return null;
+        }
+        List<Boolean> answers = new ArrayList<>(request.tombstones().size());
+        for (Tombstone tombstone : request.tombstones()) {
+            answers.add(request.remove() ? remove(tombstone) : holdsNothingElse(tombstone));
+        }
+        return answers;
+    }
+
+    /**
+     * Whether a purge has to wait for the next snapshot, which is asked for then. A start after a crash would bring back what was given
+     * away, and its tombstone, which only others got, must be there then.
+     */
+    boolean awaitsSnapshot() {
+        snapshotWanted = !givenAreGone.getAsBoolean();
+        return snapshotWanted;
+    }
+
+    private boolean holdsNothingElse(Tombstone tombstone) {
+        long now = clock.wallMillis();
+        StoredRecord held = engine.find(tombstone.key());
+        return isOldEnough(tombstone.key(), tombstone.millis())
+                && isWitnessed(tombstone.key(), tombstone.millis())
+                && !engine.isPending(tombstone.key())
+                && (held == null
+                        || (!held.hasValueAt(retention.forgettableMillis(now))
+                                && isOldEnough(tombstone.key(), held.timestamp().millis())
+                                && held.digest().equals(tombstone.digest())));
+    }
+
+    private boolean remove(Tombstone tombstone) {
+        return holdsNothingElse(tombstone) && engine.remove(tombstone.key(), tombstone.digest());
+    }
+}

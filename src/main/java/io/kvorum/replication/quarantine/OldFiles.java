@@ -1,0 +1,110 @@
+package io.kvorum.replication.quarantine;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Subsystem;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.Ring;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The entry to this package: lets members recognize this node's old files, and checks such files for purged values. */
+public final class OldFiles implements Subsystem {
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Host host;
+    private final PurgeStatuses statuses;
+    private final IncarnationAdvance advance;
+    private final Quarantine quarantine;
+
+    /** The calls to other members that the check needs. */
+    public interface Nodes {
+        /** Exchanges member lists with the node at the address; completes when this node knows all that the other node knows. */
+        Future<Void> tell(String address);
+
+        /** Yields the member's status, or null while the member does not know whether its own files are old. */
+        Future<PurgeStatus> purgeStatus(Member member);
+
+        /** Yields the record that the member has received for the key so far, or null, even while it refuses reads of the key. */
+        Future<Record> received(Member member, String key);
+    }
+
+    /** This node's storage, as the check uses it. */
+    public interface Storage {
+        /** Yields a page of this node's records; see {@link RecordWalk}. */
+        Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor);
+
+        /** Merges records into the storage; fails if any of them was refused. */
+        Future<Void> receive(List<Record> records);
+
+        /** Yields the number of the log's last group commit. */
+        Future<Long> lastCommit();
+
+        /** Yields how far this node has purged. */
+        Future<PurgeHorizon> purgeHorizon();
+
+        /** Adopts another node's horizon wherever it reaches further; completes when the result is on disk. */
+        Future<Void> inherit(PurgeHorizon horizon);
+
+        /** Yields this node's record of a key, or null, even while the node refuses reads of the key. */
+        Future<Record> held(String key, long deadlineNanos);
+
+        /** Saves records in a file before their values are replaced by tombstones. */
+        Future<Void> setAside(List<Record> records);
+    }
+
+    /** The other parts of the node that this package uses. */
+    public record Host(Members members, RangeTransfer transfer, Storage storage, Nodes peers) {}
+
+    public OldFiles(ReplicationSettings settings, ReplicationPorts ports, Host host) {
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        statuses = new PurgeStatuses(settings, ports, host);
+        advance = new IncarnationAdvance(ports, host.members(), host.storage());
+        quarantine = new Quarantine(settings, ports, host, statuses);
+    }
+
+    @Override
+    public void start(Topology inForce, Ring ring) {
+        advance.start();
+        quarantine.start();
+    }
+
+    @Override
+    public void stop() {
+        advance.stop();
+        quarantine.stop();
+    }
+
+    /** Serves {@link Nodes#received}. */
+    public Future<Record> received(String key) {
+        return ifConfirmed(() -> host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis())));
+    }
+
+    /** Runs a read of records that are meant for other nodes. Fails instead while this node's files may be old. */
+    public <T> Future<T> ifConfirmed(Supplier<Future<T>> read) {
+        return host.members().incarnationMonitor().isConfirmed()
+                ? read.get()
+                : Future.failedFuture(new KvorumException(
+                        FailureCode.NOT_READY, "The node has not yet confirmed that its data is complete"));
+    }
+
+    public PurgeStatuses statuses() {
+        return statuses;
+    }
+
+    public IncarnationAdvance advance() {
+        return advance;
+    }
+}

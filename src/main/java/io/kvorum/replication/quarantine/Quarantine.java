@@ -1,0 +1,325 @@
+package io.kvorum.replication.quarantine;
+
+import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.quarantine.PurgeEvidence.Verdict;
+import io.kvorum.replication.quarantine.Witnesses.Role;
+import io.kvorum.replication.walk.PacedWalk;
+import io.kvorum.ring.Ring;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Record;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Checks the records of a node that has started on old files, before it serves or spreads any. A value that the other replicas seem to
+ * have purged ({@link PurgeEvidence}) is saved in a file, and then replaced by a tombstone. After a crash the check begins again. Used
+ * on the coordinator's loop.
+ */
+final class Quarantine implements PacedWalk.Visitor {
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final OldFiles.Host host;
+    private final Members members;
+    private final PurgeStatuses statuses;
+    private Scheduler.Cancellable retry = () -> {};
+    private PacedWalk walk;
+    private boolean stopped;
+
+    /** The ring by which the walk began. */
+    private Ring ring;
+
+    /** The horizon of the old files themselves. The range transfer that runs beside the check raises this node's. */
+    private Future<PurgeHorizon> horizonOfFiles;
+
+    /** Records that were set aside, and whose values have not been replaced yet. */
+    private final Set<Record> saved = new HashSet<>();
+
+    private Set<String> lastAwaited = Set.of();
+    private long keptInDoubt;
+
+    Quarantine(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        this.members = host.members();
+        this.statuses = statuses;
+    }
+
+    void start() {
+        boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
+        if (mayHoldPurgedValues) {
+            members.incarnationMonitor().onQuarantine(this::begin);
+        }
+        if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
+            members.readGate().guardSiblings();
+        }
+        if (!isDone()) {
+            begin();
+        }
+    }
+
+    void stop() {
+        stopped = true;
+        endWalk();
+    }
+
+    private void endWalk() {
+        retry.cancel();
+        if (walk != null) {
+            walk.stop();
+        }
+    }
+
+    private void begin() {
+        horizonOfFiles();
+        ports.listener().checkingOldFiles(Set.of());
+        walkOnceMembersAreKnown();
+    }
+
+    private void walkOnceMembersAreKnown() {
+        endWalk();
+        learnMembers().onComplete(learnt -> {
+            endWalk();
+            if (stopped) {
+                return;
+            }
+            if (learnt.failed() && !isDone()) {
+                retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
+                return;
+            }
+            ring = members.membership().ring();
+            keptInDoubt = 0;
+            walk = new PacedWalk(ports, host.storage()::walk, this);
+            walk.start();
+        });
+    }
+
+    /**
+     * The member list is as old as the files, and by it this node may be the only replica of its keys. A list that names nobody else is
+     * replaced when a member calls, and is known to be old if it lacks the node that has found the files out.
+     */
+    private Future<?> learnMembers() {
+        Topology topology = members.membership().topology();
+        List<Future<Void>> exchanges = topology.members().stream()
+                .filter(member -> !member.id().equals(settings.self()))
+                .map(member -> host.peers().tell(member.address()))
+                .toList();
+        if (!exchanges.isEmpty()) {
+            return Future.any(exchanges);
+        }
+        return members.incarnationMonitor().incarnations().knownNodes().stream()
+                        .allMatch(node -> topology.lastKnown(node).isPresent())
+                ? Future.succeededFuture()
+                : Future.failedFuture("The member list is out of date");
+    }
+
+    private Future<PurgeHorizon> horizonOfFiles() {
+        if (horizonOfFiles == null || horizonOfFiles.failed()) {
+            horizonOfFiles = host.storage().purgeHorizon();
+        }
+        return horizonOfFiles;
+    }
+
+    @Override
+    public boolean wants(String key) {
+        return true;
+    }
+
+    @Override
+    public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        Layout layout = members.membership().layout();
+        return horizonOfFiles()
+                .compose(
+                        own -> statuses.ofOthers().compose(others -> new Check(layout, own, others, part).run(records)))
+                .onFailure(failure -> part.failed(settings.self()));
+    }
+
+    /** The check cannot do without these nodes, so the walk keeps trying. They in turn may wait for members that are down. */
+    @Override
+    public void giveUp(Set<String> nodes) {
+        Set<String> awaited = new TreeSet<>(nodes);
+        members.membership().topology().memberIds().stream()
+                .filter(id -> !id.equals(settings.self()) && !ports.replicas().isUp(id))
+                .forEach(awaited::add);
+        if (!awaited.equals(lastAwaited)) {
+            lastAwaited = awaited;
+            ports.listener().checkingOldFiles(awaited);
+        }
+    }
+
+    /** A check that began as a precaution ends as soon as a member vouches for the files. */
+    @Override
+    public boolean isDone() {
+        return !members.incarnationMonitor().incarnations().isQuarantined();
+    }
+
+    @Override
+    public void ended(boolean whole) {
+        if (!isDone()
+                && (!whole || !ring.members().equals(members.membership().ring().members()))) {
+            retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
+            return;
+        }
+        ports.listener().checkedOldFiles(keptInDoubt);
+        if (!isDone()) {
+            members.incarnationMonitor().endQuarantine();
+        }
+    }
+
+    /** The check of some records, by one layout. */
+    private final class Check {
+        private final Layout by;
+        private final PurgeHorizon ownHorizon;
+        private final Witnesses witnesses;
+        private final PacedWalk.Part part;
+        private final List<Record> setAside = new ArrayList<>();
+        private final List<Record> replacements = new ArrayList<>();
+        private int inDoubt;
+        private boolean waits;
+
+        Check(Layout by, PurgeHorizon ownHorizon, Map<String, PurgeStatus> others, PacedWalk.Part part) {
+            this.by = by;
+            this.ownHorizon = ownHorizon;
+            this.witnesses = new Witnesses(settings.self(), by.ring().nodes(), others);
+            this.part = part;
+        }
+
+        Future<Void> run(List<Replicas.Held> records) {
+            return PacedWalk.each(records, this::check).compose(checked -> {
+                if (members.membership().ring() != by.ring()) {
+                    return Future.failedFuture("The replicas have changed");
+                }
+                return waits || isDone() ? Future.succeededFuture() : apply();
+            });
+        }
+
+        /** A batch that the storage refuses is checked again, and must not be appended to the file each time. */
+        private Future<Void> apply() {
+            List<Record> unsaved =
+                    setAside.stream().filter(record -> !saved.contains(record)).toList();
+            Future<Void> appended = unsaved.isEmpty()
+                    ? Future.succeededFuture()
+                    : host.storage().setAside(unsaved);
+            return appended.onSuccess(done -> saved.addAll(unsaved))
+                    .compose(done -> host.storage().receive(replacements))
+                    .onSuccess(replaced -> {
+                        setAside.forEach(saved::remove);
+                        keptInDoubt += inDoubt;
+                    });
+        }
+
+        private Future<Void> check(Replicas.Held own) {
+            Record record = own.record();
+            if (unexpired(record.versioned()).isEmpty()) {
+                return Future.succeededFuture();
+            }
+            List<String> others = by.ring().replicas(record.key()).nodes().stream()
+                    .filter(node -> !node.equals(settings.self()))
+                    .toList();
+            PurgeEvidence evidence =
+                    new PurgeEvidence(record.versioned(), ownHorizon, settings.policy(), by.spec(), others.size());
+            return Future.join(others.stream()
+                            .map(node -> ask(node, own, evidence).onFailure(failure -> evidence.await(node)))
+                            .toList())
+                    .transform(asked -> {
+                        decide(record, evidence);
+                        return Future.succeededFuture();
+                    });
+        }
+
+        private List<Sibling> unexpired(Versioned state) {
+            long expired = settings.retention().forgettableMillis(ports.clock().wallMillis());
+            return (ports.clock().isConfirmed() ? state.shownAt(expired) : state).values();
+        }
+
+        /** Adds a replica's answer to the evidence; fails if the replica is awaited. */
+        private Future<?> ask(String node, Replicas.Held own, PurgeEvidence evidence) {
+            PurgeStatus status = witnesses.statuses().get(node);
+            if (status == null) {
+                return Future.failedFuture("Node " + node + " did not report its status");
+            }
+            if (witnesses.of(node) == Role.ABSTAINS) {
+                evidence.abstained(status.horizon());
+                return Future.succeededFuture();
+            }
+            String key = own.record().key();
+            return ports.replicas()
+                    .fetch(node, key, own, ports.nanosIn(settings.peerTimeoutMillis()))
+                    .transform((theirs, failure) -> {
+                        if (failure != null) {
+                            return ReplicaFailures.is(failure, FailureCode.NOT_READY)
+                                    ? askReceiving(node, key, evidence)
+                                    : Future.failedFuture(failure);
+                        }
+                        part.answered(theirs == null || theirs.equals(own.record()) ? 0 : theirs.line().length);
+                        if (witnesses.of(node) == Role.WITNESS) {
+                            evidence.witnessed(status.horizon(), theirs);
+                        } else {
+                            evidence.held(theirs);
+                            evidence.await(node);
+                        }
+                        return Future.succeededFuture();
+                    });
+        }
+
+        private Future<?> askReceiving(String node, String key, PurgeEvidence evidence) {
+            PurgeHorizon horizon = witnesses.statuses().get(node).horizon();
+            return switch (witnesses.whileReceiving(node)) {
+                case AWAITED -> Future.failedFuture("Node " + node + " is still receiving the key");
+                case ABSTAINS -> {
+                    evidence.abstained(horizon);
+                    yield Future.succeededFuture();
+                }
+                case WITNESS ->
+                    host.peers()
+                            .received(
+                                    members.membership()
+                                            .topology()
+                                            .lastKnown(node)
+                                            .orElseThrow(),
+                                    key)
+                            .onSuccess(theirs -> evidence.witnessed(horizon, theirs));
+            };
+        }
+
+        private void decide(Record own, PurgeEvidence evidence) {
+            Versioned merged = evidence.merged();
+            Map<Verdict, List<Sibling>> values =
+                    unexpired(merged).stream().collect(Collectors.groupingBy(evidence::verdict));
+            if (values.containsKey(Verdict.WAIT)) {
+                evidence.awaited().forEach(part::failed);
+                waits = true;
+                return;
+            }
+            inDoubt += values.getOrDefault(Verdict.KEEP_IN_DOUBT, List.of()).size();
+            List<Sibling> purged = values.getOrDefault(Verdict.SET_ASIDE, List.of());
+            if (!purged.isEmpty()) {
+                setAside.add(Record.of(own.key(), Versioned.of(merged.context(), purged, merged.attributes())));
+            }
+            Versioned kept = merged.withoutValues(purged::contains);
+            // The range transfer would bring a later write too, but that may have expired and be gone by then.
+            if (!kept.siblings().containsAll(own.versioned().values())) {
+                replacements.add(Record.of(own.key(), kept));
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.kvorum.sim.expiry;
+
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.check.Violation;
+import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.sim.cluster.QuotaRecount;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.runtime.SimClock;
+import io.kvorum.storage.table.KeyPage;
+import io.kvorum.version.Receipts;
+import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The last check of every simulated cluster: values that are gone give up their bytes within a minute, and no longer count as keys. */
+public final class PurgeAftermath {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int PATIENCE_SECONDS = 60;
+
+    private final SimCluster cluster;
+
+    public PurgeAftermath(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** To be called once faults and writes are over. Members below the highest level promise less, and are left out. */
+    public void judge(List<SimNode> members) {
+        long since = new SimClock(cluster.time()).wallMillis();
+        long deadline = cluster.time().nowNanos() + PATIENCE_SECONDS * SECOND;
+        for (SimNode node : members) {
+            while (node.process().level() == SimBuild.HIGHEST) {
+                Optional<String> fault = leftover(node, since).or(() -> miscount(node));
+                if (fault.isEmpty()) {
+                    break;
+                }
+                if (cluster.time().nowNanos() > deadline) {
+                    cluster.history().verify();
+                    throw new Violation(Violation.Promise.ROOM_COMES_BACK, node.id() + " " + fault.get());
+                }
+                cluster.time().run(2 * SECOND);
+            }
+            QuotaRecount.judge(cluster, node, records(node));
+        }
+    }
+
+    private Optional<String> leftover(SimNode node, long since) {
+        return records(node).stream()
+                .filter(record -> holdsGoneValue(record.versioned(), since))
+                .findFirst()
+                .map(record -> "still holds " + record);
+    }
+
+    private static boolean holdsGoneValue(Versioned state, long since) {
+        return state.values().stream().anyMatch(value -> value.isOver(since))
+                || (state.latest().millis() <= since && Receipts.areWorthStripping(state));
+    }
+
+    /** Values that have expired since the check began may still count. */
+    private Optional<String> miscount(SimNode node) {
+        long now = node.clock().wallMillis();
+        long justExpired = records(node).stream()
+                .map(Record::versioned)
+                .filter(state ->
+                        !state.values().isEmpty() && state.shownAt(now).values().isEmpty())
+                .count();
+        int listed = 0;
+        String after = null;
+        do {
+            KeyPage page = await(node.process()
+                    .request(
+                            new StorageMessages.ListKeys(new KeysRequest("", after, 1_000, 1 << 20)),
+                            SimSettings.TIMEOUT_MILLIS));
+            listed += page.keys().size();
+            after = page.upTo();
+        } while (after != null);
+        int counted = node.process().storage().keyCount();
+        return counted == listed + justExpired
+                ? Optional.empty()
+                : Optional.of("counts " + counted + " keys and lists " + listed);
+    }
+
+    /** All that the node holds. */
+    List<Record> records(SimNode node) {
+        List<Record> records = new ArrayList<>();
+        String cursor = null;
+        do {
+            RecordWalk.Page page = await(node.process().coordinator().storage().walk(key -> true, cursor));
+            page.records().forEach(held -> records.add(held.record()));
+            cursor = page.cursor();
+        } while (cursor != null);
+        return records;
+    }
+
+    private <T> T await(Future<T> answer) {
+        cluster.time().runUntil(answer::isComplete, PATIENCE_SECONDS * SECOND);
+        if (!answer.succeeded()) {
+            throw new Violation(Violation.Promise.SERVES_AGAIN, "A node does not show its records: " + answer);
+        }
+        return answer.result();
+    }
+}

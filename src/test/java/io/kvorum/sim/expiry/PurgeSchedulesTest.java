@@ -1,0 +1,200 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.peer.Wire;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Receipts;
+import io.kvorum.version.Record;
+import io.kvorum.version.WriteId;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Expired values and tombstones give their room back. */
+class PurgeSchedulesTest {
+    private static final String TEN_DAYS = "{'tombstones':{'keepSeconds':864000}}";
+    private static final MemorySettings SMALL = new MemorySettings(20_000, 1 << 20, 0, 0, 2_048);
+    private static final String LONG_KEY = "k".repeat(400);
+
+    @ParameterizedTest
+    @CsvSource({"MEMORY, lww", "DISK, lww", "MEMORY, siblings", "DISK, siblings"})
+    void expired_value_is_freed_whatever_came_before_although_a_member_is_down(EngineType engine, String policy) {
+        PurgeScript script = new PurgeScript(engine, "{'conflicts':'" + policy + "'}");
+        script.put("patched", "v");
+        script.put("replaced", "lasting");
+        script.write("shortened", "v", PurgeScript.ttl(RequestOptions.NONE, 9_000));
+        script.delete("evicted");
+        script.c.kill();
+        script.expire("patched", 1);
+        script.expire("shortened", 1);
+        script.write("replaced", "v", PurgeScript.ttl(RequestOptions.NONE, 1));
+        script.write("evicted", "v", PurgeScript.ttl(RequestOptions.NONE, 1));
+        script.pass(2);
+        Record unswept = script.a.held("patched");
+
+        new PurgeAftermath(script.cluster).judge(List.of(script.a, script.b));
+
+        script.ask(script.a, new StorageMessages.Merge(List.of(unswept)));
+        assertThat(script.a.process().storage().keyCount()).isEqualTo(policy.equals("lww") ? 0 : 1);
+        script.startAll();
+        script.within(60, "the stale replica has caught up", () -> script.copies("patched")
+                .isEmpty());
+    }
+
+    @Test
+    void plain_value_is_not_swept_while_a_member_may_not_know_the_merge_rule() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, "{'cluster':{'maxLevel':5}}");
+        script.put("key", "v");
+        script.expire("key", 1);
+        script.pass(45);
+
+        assertThat(script.copies("key")).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(EngineType.class)
+    void receipts_are_stripped_once_no_request_can_be_repeated(EngineType engine) {
+        PurgeScript script =
+                new PurgeScript(engine, "{'tombstones':{'keepSeconds':0},'quorum':{'maxTimeoutMs':30000}}");
+        for (String client : List.of("one", "other")) {
+            WriteId id = new WriteId(HybridTimestamp.ofMillis(script.a.clock().wallMillis()), client);
+            script.write("key", "v", RequestOptions.NONE.with(RequestFields.ID, id));
+        }
+
+        script.pass(34);
+        assertThat(script.cluster.nodes()).allMatch(node -> Receipts.areWorthStripping(node.state("key")));
+        script.pass(12);
+
+        assertThat(script.cluster.nodes()).noneMatch(node -> Receipts.areWorthStripping(node.state("key")));
+        assertThat(script.copies("key")).hasSize(3);
+    }
+
+    /** Evicts keys that were never cached until a node refuses, and yields the refusal. */
+    private static Throwable fill(PurgeScript script) {
+        return IntStream.range(0, 200)
+                .mapToObj(i -> script.tryWrite(script.a, LONG_KEY + i, null, RequestOptions.NONE))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void tombstones_leave_a_full_memory_within_three_minutes_by_default() {
+        PurgeScript script = new PurgeScript(
+                EngineType.MEMORY,
+                SMALL,
+                "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
+        assertThat(fill(script)).hasMessageContaining("more memory");
+
+        script.pass(130);
+        assertThat(script.isPurged(LONG_KEY + 0)).isFalse();
+        script.pass(30);
+
+        assertThat(script.cluster.nodes())
+                .allMatch(node -> node.process().storage().isEmpty());
+        script.put("login", "v");
+    }
+
+    @Test
+    void tombstones_go_early_only_once_the_disk_is_nearly_full() {
+        PurgeScript script = new PurgeScript(
+                EngineType.DISK, "{'tombstones':{'keepSeconds':864000},'limits':{'diskReserveBytes':1000000}}");
+        script.delete("key");
+        script.pass(40);
+        assertThat(script.isPurged("key")).isFalse();
+
+        script.b.disk().limitTo(script.b.disk().used() + 900_000);
+        script.delete("other");
+
+        script.within(30, "the purge", () -> script.isPurged("key"));
+    }
+
+    @Test
+    void tombstones_that_are_kept_for_ever_stay_in_a_full_memory() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, "{'tombstones':{'keepSeconds':0}}");
+        fill(script);
+        script.pass(40);
+
+        assertThat(script.isPurged(LONG_KEY + 0)).isFalse();
+    }
+
+    @Test
+    void refusal_names_the_member_that_prevents_the_purge() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
+        script.c.kill();
+        fill(script);
+        script.pass(40);
+
+        assertThat(script.tryWrite(script.a, "login", "v", RequestOptions.NONE))
+                .hasMessageContaining("start or remove the node that is down: node3");
+    }
+
+    @Test
+    void tombstone_stays_while_a_value_that_it_replaced_late_may_be_under_way() {
+        PurgeScript script = new PurgeScript(
+                EngineType.MEMORY, SMALL, "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':10000}}");
+        script.put("key", "v");
+        // The comparison after the start would repair the replica.
+        script.pass(25);
+        script.cluster.network().holdBy((from, call, send) -> isCopyFor(script.c, call));
+        script.delete("key");
+        fill(script);
+        script.pass(30);
+        Record read = script.c.held("key");
+        assertThat(read.versioned().values()).hasSize(1);
+        script.cluster.network().holdBy((from, call, send) -> false);
+
+        script.pass(40);
+        script.ask(script.a, new StorageMessages.Merge(List.of(read)));
+
+        assertThat(script.copies("key")).isEmpty();
+    }
+
+    private static boolean isCopyFor(SimNode node, Wire.Call call) {
+        return call.path().equals("/internal/replicate") && call.address().startsWith(node.id());
+    }
+
+    @Test
+    void tombstone_stays_while_a_hint_holds_its_value() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
+        script.cluster.network().holdBy((from, call, send) -> from.equals(script.b.id()) && isCopyFor(script.c, call));
+        assertThat(script.tryWrite(script.b, "key", "v", RequestOptions.NONE)).isNull();
+        script.delete("key");
+        fill(script);
+        script.within(90, "other tombstones are purged", () -> script.isPurged(LONG_KEY + 0));
+
+        script.cluster.network().holdBy((from, call, send) -> false);
+        script.pass(10);
+
+        assertThat(script.copies("key")).isEmpty();
+    }
+
+    @Test
+    void node_that_has_left_cannot_undo_an_early_purge() {
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, SMALL, TEN_DAYS);
+        script.put("key", "v");
+        script.pass(1);
+        Record kept = script.a.held("key");
+        script.delete("key");
+        fill(script);
+        script.within(60, "the purge", () -> script.isPurged("key"));
+        script.a.stop();
+        script.pass(2);
+        script.startAll();
+
+        script.ask(script.a, new StorageMessages.MergeOfDeparted(List.of(kept)));
+
+        assertThat(script.copies("key")).isEmpty();
+    }
+}

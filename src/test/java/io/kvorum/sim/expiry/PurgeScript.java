@@ -1,0 +1,171 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.request.ETags;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.Expiry;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Three simulated nodes, which a test fills, empties and rolls back. */
+final class PurgeScript {
+    static final long SECOND = 1_000_000_000L;
+    static final RequestOptions IF_ABSENT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
+    static final RequestOptions IF_PRESENT = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
+
+    final SimCluster cluster;
+    final SimNode a;
+    final SimNode b;
+    final SimNode c;
+
+    /** @param settings JSON with single quotes, over those of {@link SimSettings#purging} */
+    PurgeScript(EngineType engine, MemorySettings memory, String settings) {
+        this(engine, memory, 0, settings);
+    }
+
+    /** @param spare so many further machines may {@link #join} */
+    PurgeScript(EngineType engine, MemorySettings memory, int spare, String settings) {
+        this(engine, memory, 3, spare, settings);
+    }
+
+    /** @param founders so many of the first machines start at once */
+    PurgeScript(EngineType engine, MemorySettings memory, int founders, int spare, String settings) {
+        cluster = new SimCluster(
+                SimSettings.of(founders, spare).purging(),
+                new JsonObject(settings.replace('\'', '"')),
+                Collections.nCopies(founders + spare, SimBuild.TODAY),
+                1,
+                Boolean.getBoolean("script.log") ? System.out::println : null);
+        cluster.tune(
+                new Tuning(BusyThresholds.DEFAULT, 0, memory, engine == EngineType.DISK ? 100 : 0, ScanLimits.DEFAULT));
+        a = cluster.nodes().get(0);
+        b = cluster.nodes().get(1);
+        c = cluster.nodes().get(2);
+        start(cluster.nodes().subList(0, founders).toArray(SimNode[]::new));
+    }
+
+    PurgeScript(EngineType engine, String settings) {
+        this(engine, Tuning.AMPLE_MEMORY, settings);
+    }
+
+    static RequestOptions ttl(RequestOptions options, long seconds) {
+        return options.with(RequestFields.TTL, Expiry.after(1_000 * seconds));
+    }
+
+    void startAll() {
+        start(a, b, c);
+    }
+
+    /** Starts these nodes, and waits until all that run serve. */
+    void start(SimNode... nodes) {
+        Stream.of(nodes).forEach(SimNode::start);
+        within(60, "all nodes serve", () -> cluster.running().stream()
+                .allMatch(node -> node.isUp() && !node.process().isReceiving()));
+        pass(3);
+    }
+
+    /** Starts the next spare machine, and waits until it is a member. */
+    SimNode join() {
+        SimNode node = cluster.nodes().stream()
+                .filter(spare -> !spare.wasStarted())
+                .findFirst()
+                .orElseThrow();
+        node.start();
+        within(60, "the join", () -> node.isUp() && node.process().topology().isMember(node.id()));
+        return node;
+    }
+
+    /** Removes a member, which keeps running. */
+    void remove(SimNode node) {
+        assertThat(ask(node, new CoordinatorMessages.Leave(node.id())).cause()).isNull();
+        start();
+    }
+
+    void cut(SimNode one, SimNode other, boolean cut) {
+        cluster.network().link(one.id(), other.id()).cut = cut;
+        cluster.network().link(other.id(), one.id()).cut = cut;
+    }
+
+    /** Yields the failure, or null. A null value deletes. */
+    Throwable tryWrite(SimNode node, String key, String value, RequestOptions options) {
+        return ask(
+                        node,
+                        new CoordinatorMessages.Write(new WriteRequest(
+                                key, value == null ? null : Value.text(value), options, deadline(), false)))
+                .cause();
+    }
+
+    void write(String key, String value, RequestOptions options) {
+        assertThat(tryWrite(a, key, value, options)).as("the write of %s", key).isNull();
+    }
+
+    void put(String key, String value) {
+        write(key, value, RequestOptions.NONE);
+    }
+
+    void delete(String key) {
+        put(key, null);
+    }
+
+    void expire(String key, long seconds) {
+        assertThat(ask(
+                                a,
+                                new CoordinatorMessages.Write(WriteRequest.ofPatch(
+                                        key, ttl(RequestOptions.NONE, seconds), deadline(), false)))
+                        .cause())
+                .isNull();
+    }
+
+    private long deadline() {
+        return cluster.time().nowNanos() + 2 * SECOND;
+    }
+
+    <A> Future<A> ask(SimNode node, BusMessage<A> question) {
+        Future<A> answer = node.process().request(question, SimSettings.TIMEOUT_MILLIS);
+        assertThat(cluster.time().runUntil(answer::isComplete, 10 * SECOND)).isTrue();
+        return answer;
+    }
+
+    /** The values that the running nodes hold of a key, expired ones included. */
+    List<String> copies(String key) {
+        return cluster.running().stream()
+                .flatMap(node -> node.state(key).values().stream())
+                .map(sibling -> sibling.value().asText())
+                .toList();
+    }
+
+    boolean isPurged(String key) {
+        return cluster.running().stream().allMatch(node -> node.held(key) == null);
+    }
+
+    void pass(int seconds) {
+        cluster.time().run(seconds * SECOND);
+        cluster.history().verify();
+    }
+
+    void within(int seconds, String what, BooleanSupplier condition) {
+        for (int waited = 0; !condition.getAsBoolean(); waited++) {
+            assertThat(waited).as("seconds until %s", what).isLessThan(seconds);
+            pass(1);
+        }
+    }
+}
