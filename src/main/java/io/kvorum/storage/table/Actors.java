@@ -8,23 +8,26 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Names of actors, each in a place of its own, so that millions of records can say a small number instead of a name. Nothing
- * is ever taken out. One thread asks for places; any thread may ask for the name at a place that it was handed.
+ * An append-only table of actor names, which lets millions of records store a small index, the actor's place, instead
+ * of a name. Only one thread calls {@code place}. Any thread may look up a place that was handed to it.
  */
 final class Actors {
     private static final Hasher64 XXH3 = Hashing.xxh3_64();
     private static final int SEEN = 64;
 
     private final Map<String, Integer> places = new HashMap<>();
-    /** The first {@code places.size()} are in use and never change. Volatile, so that a longer one is seen with its content. */
+    /**
+     * The first {@code places.size()} elements are in use and never change. Volatile, to publish a grown array with its
+     * content.
+     */
     private volatile Actor[] actors = new Actor[8];
 
-    /** Names as lines have them, and their places: a name that is met again need not become a text to be looked up. */
+    /** A cache of UTF-8 names and their places, so that a repeated name in a line needs no conversion to a string. */
     private final byte[][] seen = new byte[SEEN][];
 
     private final int[] placesOfSeen = new int[SEEN];
 
-    /** An actor; never changes. */
+    /** An actor's name, with its encoding and hash. Immutable. */
     static final class Actor {
         private final String name;
         private final byte[] utf8;
@@ -40,7 +43,7 @@ final class Actors {
             return name;
         }
 
-        /** The name, not to be modified. */
+        /** Returns the encoded name, which the caller must not modify. */
         byte[] utf8() {
             return utf8;
         }
@@ -51,7 +54,7 @@ final class Actors {
         }
     }
 
-    /** The actor's place, a new one when it has none yet. */
+    /** Returns the actor's place, and assigns one if the actor is new. */
     int place(String name) {
         Integer known = places.get(name);
         if (known != null) {
@@ -65,9 +68,9 @@ final class Actors {
         return place;
     }
 
-    /** The same for a name that stands in a line, in UTF-8. */
+    /** Like {@link #place(String)}, for a UTF-8 name within a line. */
     int place(byte[] line, int from, int to) {
-        // An actor's name ends in random digits.
+        // An actor's name ends in random digits, so its last two bytes make a good hash.
         int slot = (31 * line[to - 2] + line[to - 1]) & (SEEN - 1);
         byte[] known = seen[slot];
         if (known == null || !Arrays.equals(line, from, to, known, 0, known.length)) {
@@ -78,7 +81,7 @@ final class Actors {
         return placesOfSeen[slot];
     }
 
-    /** The actor at a place. On any thread. */
+    /** Returns the actor at a place. Callable from any thread. */
     Actor at(long place) {
         return actors[(int) place];
     }

@@ -7,27 +7,33 @@ import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 
 /**
- * What becomes due for a record as time passes. {@link #dueMillis} is the one rule by which both engines index their records, so that
- * they find each kind without a look at all others. Whoever does the work adds the waiting time of its kind.
+ * The kinds of cleanup for which a record becomes due as time passes. Both storage engines index their records by
+ * {@link #dueMillis}, so they find the records of each kind without a full scan. The task that does the cleanup adds
+ * the waiting period for its kind.
  */
 public enum Expired {
-    /** Records that nobody has to know of any more; see {@link Versioned#neededUntilMillis}. */
+    /** Records that are no longer needed at all; see {@link Versioned#neededUntilMillis}. */
     RECORDS,
-    /** Keys without a promise that still hold a value which has expired. */
+    /** Keys without a Paxos promise that still hold an expired value. */
     PLAIN_VALUES,
-    /** Reserved keys that still hold a value which has expired. */
+    /** Reserved keys (those with a promise) that still hold an expired value. */
     RESERVED_VALUES,
     /** Reserved keys without a value; see {@link ReservedKeys#unusedSinceMillis}. */
     RESERVED_KEYS,
-    /** Reserved keys whose {@link Receipts} are worth stripping, from the time of their last round. */
+    /**
+     * Reserved keys whose {@link Receipts} are worth stripping. They are due from the time of their last Paxos round.
+     */
     RECEIPTS,
-    /** Records without a value, from the time of their last write. */
+    /** Records without a value. They are due from the time of their last write. */
     TOMBSTONES;
 
-    /** Longer receipts are worth stripping whatever they say, so the writes of a busy key need not decode them. */
+    /** Longer receipts are worth stripping whatever they contain, so writes to a busy key need not decode them. */
     private static final int SHORT_RECEIPTS_BYTES = 512;
 
-    /** From when on a record is of this kind, in milliseconds since 1970; {@link Expiry#NEVER_MILLIS} if it has to change first. */
+    /**
+     * Returns when the record becomes due for this cleanup, in epoch milliseconds, or {@link Expiry#NEVER_MILLIS} if
+     * time alone never makes it due.
+     */
     public long dueMillis(Versioned state) {
         return switch (this) {
             case RECORDS -> state.neededUntilMillis();
@@ -39,7 +45,10 @@ public enum Expired {
         };
     }
 
-    /** What a node may reduce a record of this kind to without asking others. Removing a record needs their agreement. */
+    /**
+     * Returns the record after the cleanup that a node may do on its own. Removing a record needs the other nodes'
+     * agreement.
+     */
     public Versioned swept(Versioned state, long untilMillis) {
         return switch (this) {
             case PLAIN_VALUES, RESERVED_VALUES -> state.withoutValues(value -> value.isOver(untilMillis));

@@ -6,19 +6,27 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Finds the records of one {@link Expired kind}, without a look at all others: of each part of the table it knows from when on there
- * may be one. A store in which nothing ends pays nothing, and one with few that end has few parts to search. One thread at a time.
+ * A coarse index that finds the records of one {@link Expired kind} without a full scan. For each part of the
+ * {@link KeyTable} it keeps the earliest time at which a record may be due. It costs nothing if no record is ever due,
+ * and searches few parts if few are. Not thread-safe.
  */
 final class ExpiredRecords implements KeyTable.Observer {
-    /** Records that are looked at in one go: about a millisecond. */
+    /** Records examined in one call, which takes about a millisecond. */
     private static final int AT_ONCE = 4_096;
 
     private final ToLongFunction<Packed> endOf;
 
-    /** Never later than when the first record of the part is needed no more; null before anything ended by itself. */
+    /**
+     * For each part, a lower bound on the due times of its records. Null until the first record with a due time is
+     * stored.
+     */
     private long[] first;
 
-    /** @param endOf from when on a record is to be shown; {@link Expiry#NEVER_MILLIS} for those of other kinds */
+    /**
+     * Creates an empty index.
+     *
+     * @param endOf gives a record's due time, or {@link Expiry#NEVER_MILLIS} for a record of another kind
+     */
     ExpiredRecords(ToLongFunction<Packed> endOf) {
         this.endOf = endOf;
     }
@@ -36,11 +44,11 @@ final class ExpiredRecords implements KeyTable.Observer {
     }
 
     /**
-     * Shows, where they lie, records that are needed no longer than until then.
+     * Visits, in place, some of the records that are due by {@code untilMillis}.
      *
-     * @param from the part to begin with, 0 at first
-     * @param action says whether there is room for more; the part is gone through to its end anyway
-     * @return the part to go on with; {@link KeyTable#PARTS} when that is all
+     * @param from the part to start with, 0 in the first call
+     * @param action returns whether it accepts more records; the current part is finished either way
+     * @return the part to continue with, or {@link KeyTable#PARTS} at the end
      */
     int next(KeyTable table, int from, long untilMillis, Predicate<Packed> action) {
         if (first == null) {
@@ -53,7 +61,7 @@ final class ExpiredRecords implements KeyTable.Observer {
             if (first[part] <= untilMillis) {
                 Search search = new Search(untilMillis, action);
                 seen += table.forEach(part, search::look);
-                // Whoever is shown a record may have to leave it for now, so it stays in mind until it is gone.
+                // The caller may be unable to clean up a record yet, so its due time counts until the record is gone.
                 first[part] = search.first;
                 room = search.room;
             }
@@ -62,7 +70,7 @@ final class ExpiredRecords implements KeyTable.Observer {
         return part;
     }
 
-    /** A look at all records of a part. */
+    /** A scan of one part, which also recomputes the part's earliest due time. */
     private final class Search {
         private final long untilMillis;
         private final Predicate<Packed> action;

@@ -3,26 +3,27 @@ package io.kvorum.storage.table;
 import java.util.Arrays;
 
 /**
- * Some keys in the order of their bytes. Each is written without what it shares with the one before:
+ * A block of prefix-compressed keys, sorted by their bytes. Each entry omits the prefix that its key shares with the
+ * previous key:
  *
- * <pre>(length of what it shares, length of the rest, rest)*</pre>
+ * <pre>(length of the shared prefix, length of the rest, rest)*</pre>
  *
- * <p>So keys that have much in common take a few bytes each. The first one shares nothing. One thread at a time.
+ * <p>Similar keys therefore take only a few bytes each. The first entry shares nothing. Not thread-safe.
  */
 final class KeyBlock {
-    /** One with more bytes is to be split. */
+    /** A block with more bytes than this must be split. */
     static final int MAX = 2 * 1024;
 
-    /** Room for keys to come, so that not every one of them has the entries copied. */
+    /** Spare capacity, so that not every insertion reallocates the array. */
     private static final int SPARE = 256;
 
-    /** What the heap takes for the two objects, and for the place in an array. */
+    /** Heap overhead of the block, its byte array, and its slot in the index's array. */
     private static final int OVERHEAD = 48;
 
     private byte[] entries;
     private int end;
 
-    /** @param entries so many bytes are copied as stand before the end */
+    /** Creates a block from a copy of the first {@code end} bytes of the entries. */
     KeyBlock(byte[] entries, int end) {
         this.entries = Arrays.copyOf(entries, end);
         this.end = end;
@@ -33,22 +34,21 @@ final class KeyBlock {
         add(onlyKey);
     }
 
-    /** The entries as they are, and more bytes behind them. */
+    /** Returns the backing array, which is valid up to {@link #end()}. */
     byte[] entries() {
         return entries;
     }
 
-    /** Where the entries end. */
     int end() {
         return end;
     }
 
-    /** Bytes of heap that it takes. */
+    /** Returns the bytes of heap that the block uses. */
     int memory() {
         return OVERHEAD + entries.length;
     }
 
-    /** Compares its first key with another one. */
+    /** Compares the block's first key with the given key. */
     int compareFirst(byte[] key) {
         PackedReader in = new PackedReader(entries, 0);
         in.number();
@@ -56,14 +56,14 @@ final class KeyBlock {
         return Arrays.compareUnsigned(entries, in.at() - length, in.at(), key, 0, key.length);
     }
 
-    /** Where a key is, or else belongs: before the first entry that is not less, if there is one. */
+    /** The result of a search for a key: the first entry that is not less than the key, or the end of the block. */
     private final class Place {
         private int from;
-        /** How much the key shares with the one before. */
+        /** Length of the prefix that the searched key shares with the previous entry's key. */
         private int sharedBefore;
-        /** How much the key shares with that of the entry. */
+        /** Length of the prefix that the searched key shares with this entry's key. */
         private int sharedHere;
-        /** What the entry says: how much its key shares with the one before, and the rest. */
+        /** The entry's own fields: the length of its shared prefix, and the length and offset of the rest. */
         private int shared;
 
         private int rest;
@@ -85,7 +85,9 @@ final class KeyBlock {
             restAt = end;
         }
 
-        /** Most entries need no look at their keys: what one shares with the one before tells enough. */
+        /**
+         * Whether the entry sorts before the key. The shared lengths usually decide this without a comparison of bytes.
+         */
         private boolean isLess(byte[] key) {
             if (shared != sharedBefore) {
                 sharedHere = Math.min(shared, sharedBefore);
@@ -103,7 +105,7 @@ final class KeyBlock {
         }
     }
 
-    /** Adds a key; says whether it was not there. */
+    /** Adds a key, and returns false if it was already present. */
     boolean add(byte[] key) {
         Place place = new Place(key);
         if (place.isOf(key)) {
@@ -121,7 +123,7 @@ final class KeyBlock {
         return true;
     }
 
-    /** Removes a key; says whether it was there. */
+    /** Removes a key, and returns whether it was present. */
     boolean remove(byte[] key) {
         Place place = new Place(key);
         if (!place.isOf(key)) {
@@ -154,7 +156,7 @@ final class KeyBlock {
         end = length;
     }
 
-    /** Gives the keys of its second half to another block; it has two at least. */
+    /** Moves the second half of the keys to a new block. This block must have at least two keys. */
     KeyBlock split() {
         KeyCursor cursor = new KeyCursor(() -> this);
         int from = 0;
@@ -169,7 +171,7 @@ final class KeyBlock {
         return second;
     }
 
-    /** Takes in the keys of another block, all of which are greater. */
+    /** Appends the keys of another block, all of which must be greater than this block's. */
     void join(KeyBlock next) {
         KeyCursor first = new KeyCursor(() -> next);
         first.next();

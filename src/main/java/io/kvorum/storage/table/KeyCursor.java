@@ -3,23 +3,27 @@ package io.kvorum.storage.table;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
-/** Reads the keys of {@link KeyBlock}s one after another. None of them may change meanwhile. */
+/** A cursor over the keys of a sequence of {@link KeyBlock}s. The blocks must not change while it is in use. */
 final class KeyCursor implements Comparable<KeyCursor> {
     private final Supplier<KeyBlock> blocks;
     private byte[] entries = {};
     private int end;
-    /** Where the next entry begins. */
+    /** Offset of the next entry in the current block. */
     private int at;
 
     private byte[] key = new byte[32];
     private int length;
 
-    /** @param blocks yields one after another, and null after the last */
+    /**
+     * Creates a cursor before the first key.
+     *
+     * @param blocks supplies the blocks in order, and then null
+     */
     KeyCursor(Supplier<KeyBlock> blocks) {
         this.blocks = blocks;
     }
 
-    /** Goes on to the next key, at first to the first one; says whether there is one. */
+    /** Advances to the next key, and returns false if there is none. */
     boolean next() {
         if (at == end) {
             KeyBlock block = blocks.get();
@@ -42,22 +46,22 @@ final class KeyCursor implements Comparable<KeyCursor> {
         return true;
     }
 
-    /** Where the entry behind that of the key begins in its block. */
+    /** Returns the offset of the next entry in the current block. */
     int at() {
         return at;
     }
 
-    /** The key that it stands at; made with every call. */
+    /** Returns a copy of the current key. */
     byte[] key() {
         return Arrays.copyOf(key, length);
     }
 
-    /** Compares the key that it stands at with another one. */
+    /** Compares the current key with the given key. */
     int compareTo(byte[] other) {
         return Arrays.compareUnsigned(key, 0, length, other, 0, other.length);
     }
 
-    /** By the keys that they stand at. */
+    /** Orders cursors by their current keys. */
     @Override
     public int compareTo(KeyCursor other) {
         return Arrays.compareUnsigned(key, 0, length, other.key, 0, other.length);

@@ -5,17 +5,17 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Keys in the order of their bytes, in {@link KeyBlock}s. It holds their text and not where their records are: so records may
- * move, and one that takes the place of another changes nothing here. One thread at a time.
+ * A set of keys sorted by their bytes, stored in {@link KeyBlock}s. It holds the keys themselves instead of record
+ * locations, so moving or replacing a record does not affect it. Not thread-safe.
  */
 final class KeyIndex {
-    /** The first {@code count} are in use; none of them is empty. */
+    /** The first {@code count} blocks are in use, and none of them is empty. */
     private KeyBlock[] blocks;
 
     private int count;
     private long memory;
 
-    /** @param sorted the keys of each are greater than those of the one before */
+    /** Creates an index from blocks in ascending order of their keys. */
     KeyIndex(List<KeyBlock> sorted) {
         blocks = sorted.toArray(new KeyBlock[0]);
         count = blocks.length;
@@ -24,12 +24,12 @@ final class KeyIndex {
         }
     }
 
-    /** Bytes of heap that it takes. */
+    /** Returns the bytes of heap that the index uses. */
     long memory() {
         return memory;
     }
 
-    /** The block that has the key, or else should have it; the first one for a key before all others. */
+    /** Returns the number of the block in which the key belongs, which is 0 for a key before all others. */
     private int blockOf(byte[] key) {
         int from = 0;
         int to = count;
@@ -44,7 +44,6 @@ final class KeyIndex {
         return from;
     }
 
-    /** Adds a key unless it is there. */
     void add(byte[] key) {
         if (count == 0) {
             insert(0, new KeyBlock(key));
@@ -70,7 +69,6 @@ final class KeyIndex {
         memory += block.memory();
     }
 
-    /** Removes a key if it is there. */
     void remove(byte[] key) {
         if (count == 0) {
             return;
@@ -90,7 +88,7 @@ final class KeyIndex {
         }
     }
 
-    /** Makes one of a block and the next when they have few keys. */
+    /** Merges a block with the next one if together they fill less than half a block. */
     private void join(int at) {
         if (at + 1 < count && blocks[at].end() + blocks[at + 1].end() < KeyBlock.MAX / 2) {
             memory -= blocks[at].memory();
@@ -107,7 +105,7 @@ final class KeyIndex {
         blocks[count] = null;
     }
 
-    /** Shows all keys from the first of the block on that would have this one: a few come before it. */
+    /** Returns a cursor from the start of the key's block, so a few smaller keys may come first. */
     KeyCursor around(byte[] key) {
         Iterator<KeyBlock> rest =
                 Arrays.asList(blocks).subList(blockOf(key), count).iterator();

@@ -9,27 +9,36 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Makes the index of a table's live keys in steps of about a millisecond: sorts some keys at a time, then merges these runs, and
- * then looks at the keys that were written meanwhile. One thread at a time.
+ * An incremental merge sort that builds the {@link KeyIndex} of a table's live keys, in steps of about a millisecond.
+ * It sorts batches of keys into runs, merges the runs, and finally catches up on the keys that were written meanwhile.
+ * Not thread-safe.
  */
 final class KeyIndexBuild {
-    /** Keys of the first step of each kind: it runs before the JVM has compiled what it does. Each has twice as many as the last. */
+    /**
+     * Keys in the first sort step and the first merge step, which run before the JVM has compiled their code. Each
+     * later step doubles this.
+     */
     private static final int FIRST = 256;
 
     private static final int MAX = 4_096;
 
     private final KeyTable table;
     private int atOnce = FIRST;
-    /** Parts of the table whose keys are in a run: who changes one of them has to say so. */
+    /**
+     * The number of table parts already sorted into runs. Changes to these parts must be reported to {@link #changing}.
+     */
     private int parts;
 
-    /** Each stands at its first key that was not merged; the one with the least comes first. */
+    /** A cursor for each run, at the run's first unmerged key. The smallest key comes first. */
     private final PriorityQueue<KeyCursor> runs = new PriorityQueue<>();
-    /** Takes the runs' next blocks. As objects of their own, tens of megabytes of them would make each collection long. */
+    /**
+     * The slab that receives the runs' next blocks. Tens of megabytes of separate blocks would lengthen every garbage
+     * collection.
+     */
     private ByteBuffer slab = ByteBuffer.allocate(0);
 
     private final int slabLength;
-    /** Bytes of heap that the runs take. */
+    /** Bytes of heap that the runs use. */
     private long runMemory;
 
     private final SortedKeys merged = new SortedKeys();
@@ -37,18 +46,23 @@ final class KeyIndexBuild {
     private final List<byte[]> changed = new ArrayList<>();
     private int followed;
 
-    /** @param fullSlabLength 0 gives each block a slab of its own, which goes when the block is merged */
+    /**
+     * Starts a build.
+     *
+     * @param fullSlabLength the maximum length of a slab; 0 gives each block its own slab, which is freed once the
+     *     block is merged
+     */
     KeyIndexBuild(KeyTable table, int fullSlabLength) {
         this.slabLength = (int) Math.min(fullSlabLength, 2L * table.liveKeys());
         this.table = table;
     }
 
-    /** Bytes of heap that it takes. */
+    /** Returns the bytes of heap that the build uses. */
     long memory() {
         return runMemory + (index == null ? merged.memory() : index.memory());
     }
 
-    /** Does a step; yields the index after the last one, and null before. */
+    /** Runs one step. Returns the index after the last step, and null until then. */
     KeyIndex next() {
         if (parts < KeyTable.PARTS) {
             sortSome();
@@ -115,7 +129,10 @@ final class KeyIndexBuild {
         }
     }
 
-    /** A key may have been written several times: what counts is how the table has it now. */
+    /**
+     * Catches up on changed keys. A key may have been written several times, so only its current state in the table
+     * counts.
+     */
     private void followSome() {
         for (int i = 0; i < atOnce && followed < changed.size(); i++) {
             byte[] key = changed.get(followed++);
@@ -128,7 +145,7 @@ final class KeyIndexBuild {
         }
     }
 
-    /** A key is about to get its first value, or to lose its last. */
+    /** Notes that a key is about to get its first value or lose its last. */
     void changing(int part, byte[] key) {
         if (part < parts) {
             changed.add(key);

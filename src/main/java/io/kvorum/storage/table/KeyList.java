@@ -13,31 +13,34 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Lists the live keys of a table by an index, which is made for the first list and kept up to date from then on. Where it has no
- * room, each list looks through the table: a node that is full can still tell what it holds. One thread at a time.
+ * Lists the live keys of a {@link KeyTable} in order. The first list request builds a {@link KeyIndex}, which is kept
+ * up to date from then on. If the index does not fit in memory, each request scans the table instead, so a full node
+ * can still list its keys. Not thread-safe.
  */
 final class KeyList {
-    /** Keys that one page looks at: some may not be live any more. */
+    /** The maximum number of keys examined for one page. Some of them may no longer be live. */
     private static final int MAX_LOOKED_AT = 4_096;
 
-    /** A seek reads half a block of the index, which takes about as long as a look at so many keys. */
+    /** A seek reads half an index block, which takes about as long as examining this many keys. */
     private static final int LOOKS_PER_SEEK = 4;
 
     private static final int SAMPLE = 1_000;
-    /** What an entry may take beside its key while the index is made. */
+    /** Bytes that an entry may need in addition to its key while the index is built. */
     private static final int ENTRY_BYTES = 8;
 
     private final KeyTable table;
     private final long memoryBytes;
     private final int slabLength;
     private final ToLongFunction<Packed> hashOfDots;
-    /** At most one of them is there. */
+    /** At least one of {@code index} and {@code build} is null. */
     private KeyIndex index;
 
     private KeyIndexBuild build;
 
     /**
-     * @param memory the index goes when it and the records take all that is meant for records
+     * Creates a lister that has no index yet.
+     *
+     * @param memory the index is dropped when it and the records together reach the memory limit for records
      * @param hashOfDots see {@link Packer#hashOfDots}
      */
     KeyList(KeyTable table, MemorySettings memory, ToLongFunction<Packed> hashOfDots) {
@@ -47,7 +50,7 @@ final class KeyList {
         this.hashOfDots = hashOfDots;
     }
 
-    /** Has to be told of each change of the table, see {@link KeyTable.Observer}. */
+    /** Must be called for every change to the table; see {@link KeyTable.Observer}. */
     void changing(int part, Packed before, Packed after) {
         if (index == null && build == null) {
             return;
@@ -70,7 +73,10 @@ final class KeyList {
         return recordOrNull != null && Packed.hasValue(recordOrNull.facts());
     }
 
-    /** Bytes of heap that the index takes: none when nobody lists keys, or when records need its room. */
+    /**
+     * Returns the bytes of heap that the index uses, or 0 if there is none. Drops the index if the records need its
+     * memory.
+     */
     long memory() {
         if (index == null && build == null) {
             return 0;
@@ -84,13 +90,16 @@ final class KeyList {
         return taken;
     }
 
-    /** Begins a list, see {@link Store#list}. */
+    /** Starts a list request; see {@link Store#list}. */
     Supplier<KeyPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
         return new Listing(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
     }
 
-    /** Bytes that sort behind all keys with this prefix and before all later keys: UTF-8 never has the byte 0xFF. */
+    /**
+     * Returns bytes that sort after all keys with this prefix and before all later keys. UTF-8 never contains the byte
+     * 0xFF.
+     */
     private static byte[] endOf(String prefix) {
         byte[] utf8 = prefix.getBytes(StandardCharsets.UTF_8);
         byte[] end = Arrays.copyOf(utf8, utf8.length + 1);
@@ -98,7 +107,7 @@ final class KeyList {
         return end;
     }
 
-    /** Whether so many indexes would have room if their keys had nothing in common. */
+    /** Estimates from a sample whether this many indexes would fit in memory, even if their keys shared no prefixes. */
     private boolean hasRoom(int indexes) {
         long[] sample = new long[2];
         for (int part = 0; part < KeyTable.PARTS && sample[0] < SAMPLE; part++) {
@@ -111,16 +120,19 @@ final class KeyList {
                 || indexes * sample[1] / sample[0] * table.liveKeys() < memoryBytes - table.claimedBytes();
     }
 
-    /** One list, which yields null until it has its page. */
+    /** One list request, which returns null until its page is ready. */
     private final class Listing implements Supplier<KeyPage> {
         private final byte[] prefix;
         private final Directory directory;
         private final int maxKeys;
         private final long maxBytes;
         private final long nowMillis;
-        /** Only keys behind this are wanted; null for all. It moves to the end of each subdirectory that has shown a key. */
+        /**
+         * The exclusive lower bound of the wanted keys, or null. It jumps to the end of a subdirectory once a key of it
+         * is listed.
+         */
         private byte[] after;
-        /** Null unless there is no room for an index. */
+        /** Null unless an index does not fit in memory. */
         private KeySearch search;
 
         Listing(String prefix, Directory directory, String after, int maxKeys, long maxBytes, long nowMillis) {
@@ -134,7 +146,7 @@ final class KeyList {
             }
         }
 
-        /** Returns whether the key lies in a subdirectory, whose keys are then wanted no more. */
+        /** If the key is in a subdirectory, skips the rest of that subdirectory and returns true. */
         private boolean skipSubdirectoryOf(String key) {
             String subdirectory = directory == null ? null : directory.subdirectoryOf(key);
             if (subdirectory != null) {
@@ -150,7 +162,8 @@ final class KeyList {
             }
             if (search == null && build == null) {
                 if (hasRoom(1)) {
-                    // Slabs of runs stay until the index is whole.
+                    // Shared slabs are not freed until the index is complete, so they need the memory of a second
+                    // index.
                     build = new KeyIndexBuild(table, hasRoom(2) ? slabLength : 0);
                 } else {
                     search = new KeySearch(table, this::isWanted, MAX_LOOKED_AT + 1);
@@ -179,7 +192,7 @@ final class KeyList {
             return after == null || Arrays.compareUnsigned(key, after) > 0;
         }
 
-        /** The keys that are wanted, and null behind the last. */
+        /** Returns a supplier of the wanted keys from the index, which returns null after the last key. */
         private Supplier<byte[]> indexed() {
             boolean isInclusive = isBehind(prefix);
             byte[] from = isInclusive ? prefix : after;
@@ -205,7 +218,7 @@ final class KeyList {
                 if (isFull || (!listed.isEmpty() && bytes + key.length > maxBytes)) {
                     return new KeyPage(listed, new String(last, StandardCharsets.UTF_8));
                 }
-                // A search cannot seek, so it also yields the keys of a subdirectory that is done.
+                // A search cannot seek, so it also returns the keys of subdirectories that were skipped.
                 Packed record = isBehind(key) ? table.get(key) : null;
                 ListedKey found = isLive(record) ? listed(record, nowMillis) : null;
                 if (found != null) {
@@ -223,7 +236,7 @@ final class KeyList {
         }
     }
 
-    /** Yields null when all values have ended. */
+    /** Returns the list entry for a record, or null if all its values have expired. */
     private ListedKey listed(Packed record, long nowMillis) {
         PackedReader in = record.content();
         String key = in.text();

@@ -3,9 +3,9 @@ package io.kvorum.storage.table;
 import java.util.List;
 
 /**
- * Keys that hold a value, in the order of their bytes in UTF-8.
+ * One page of a key listing: keys that hold a value, sorted by their UTF-8 bytes.
  *
- * @param upTo all keys up to this one, which need not be among them, have been looked at; null when that is all that there are. The
- *     next page is asked for after it
+ * @param upTo the last key that was examined, which need not be in the page. The next page starts after it. Null on the
+ *     last page
  */
 public record KeyPage(List<ListedKey> keys, String upTo) {}

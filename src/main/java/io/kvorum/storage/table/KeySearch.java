@@ -5,9 +5,12 @@ import java.util.Iterator;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Finds the first of a table's live keys that are wanted, by a look at all of them: needs no index, and takes its time. */
+/**
+ * An incremental full scan that finds the smallest live keys of a table that match a filter. It is slow, but needs no
+ * index.
+ */
 final class KeySearch {
-    /** Keys that are looked at in one step: about a millisecond. */
+    /** Keys examined in one step, which takes about a millisecond. */
     private static final int AT_ONCE = 8_192;
 
     private final KeyTable table;
@@ -16,14 +19,18 @@ final class KeySearch {
     private final TreeSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
     private int parts;
 
-    /** @param most how many keys are to be found */
+    /**
+     * Starts a search.
+     *
+     * @param most the maximum number of keys to find
+     */
     KeySearch(KeyTable table, Predicate<byte[]> wanted, int most) {
         this.table = table;
         this.wanted = wanted;
         this.most = most;
     }
 
-    /** Does a step; yields the keys after the last one, and null before. */
+    /** Runs one step. Returns the keys after the last step, and null until then. */
     Iterator<byte[]> next() {
         int seen = 0;
         while (parts < KeyTable.PARTS && seen < AT_ONCE) {

@@ -9,28 +9,29 @@ import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
 /**
- * Packed records by key, which each of them begins with.
+ * A hash table of {@link Packed} records, indexed by the key with which each record starts.
  *
- * <p>It consists of many small hash tables with open addressing, so that no put has to move more than a few thousand
- * entries, however many there are. An entry is one number: where its record lies in the {@link Slabs}, and a part of the
- * key's hash, which saves the way to most records that are of another key, each of which the processor's cache does not have.
- * The hash is seeded: nobody who does not know the seed can choose keys that meet in one slot. One thread at a time.
+ * <p>It consists of many small open-addressing tables, called parts, so no put has to rehash more than a few thousand
+ * entries, however large the table is. An entry is one {@code long}: the record's location in the {@link Slabs}, and a
+ * tag of bits from the key's hash. The tag avoids reading most records of other keys, each of which would be a CPU
+ * cache miss. The hash is seeded, so a client that does not know the seed cannot choose keys that collide. Not
+ * thread-safe.
  */
 final class KeyTable {
-    /** Small tables; they are numbered 0 to one less. */
+    /** The number of parts, which are numbered from 0. */
     static final int PARTS = 1 << 12;
 
     private static final int FIRST_SLOTS = 4;
     private static final int TAG_BITS = Long.SIZE - Slabs.LOCATION_BITS;
     private static final long LOCATION = (1L << Slabs.LOCATION_BITS) - 1;
 
-    /** Is told of each change, while the record before it is still there. */
+    /** A listener that is called before each change, while the old record is still readable. */
     interface Observer {
         /**
-         * A record is about to be put or removed.
+         * Called when a record is about to be put or removed.
          *
-         * @param before null when the key had none
-         * @param after null when it will have none
+         * @param before the old record, or null if the key had none
+         * @param after the new record, or null for a removal
          */
         void changing(int part, Packed before, Packed after);
     }
@@ -38,9 +39,12 @@ final class KeyTable {
     private final Observer observer;
     private final Hasher64 hash;
     private final Slabs slabs;
-    /** So many bytes are moved for each byte of a new gap: to get back a quarter of a slab, three have to be moved. */
+    /**
+     * Bytes of records to move for each byte of a new gap. To reclaim a quarter of a slab, the other three quarters
+     * must be moved.
+     */
     private final int moved;
-    /** Zero where there is no entry. */
+    /** The slots of each part. A free slot is zero. */
     private final long[][] parts = new long[PARTS][];
 
     private final int[] sizes = new int[PARTS];
@@ -49,7 +53,11 @@ final class KeyTable {
     private int liveKeys;
     private long lineBytes;
 
-    /** @param seed of the hash */
+    /**
+     * Creates an empty table.
+     *
+     * @param seed the seed of the key hash
+     */
     KeyTable(long seed, MemorySettings memory, Observer observer) {
         this.observer = observer;
         hash = Hashing.xxh3_64(seed);
@@ -57,7 +65,7 @@ final class KeyTable {
         moved = memory.gapPart();
     }
 
-    /** The key's record where it lies, null without one; valid until the next change. */
+    /** Returns the key's record in place, or null if it has none. The result is valid until the next change. */
     Packed get(byte[] key) {
         long hashed = hash.hashBytesToLong(key);
         long[] slots = parts[part(hashed)];
@@ -68,12 +76,12 @@ final class KeyTable {
         return entry == 0 ? null : slabs.get(entry & LOCATION);
     }
 
-    /** Puts a copy of a record in its key's place. */
+    /** Stores a copy of the record, replacing any record of the same key. */
     void put(Packed record) {
         put(record, true);
     }
 
-    /** Puts a copy of a record unless its key has one; says whether it did. */
+    /** Stores a copy of the record unless its key is present, and returns whether it did. */
     boolean putIfAbsent(Packed record) {
         return put(record, false);
     }
@@ -95,7 +103,7 @@ final class KeyTable {
             observer.changing(part, null, record);
             slots[slot] = entry(hashed, slabs.add(record));
             size++;
-            // Three quarters at most, so that a free slot is never far.
+            // Keep the load factor at or below three quarters, so that probe sequences stay short.
             if (4 * ++sizes[part] > 3 * slots.length) {
                 grow(part);
             }
@@ -138,12 +146,14 @@ final class KeyTable {
         fillGaps(gap);
     }
 
-    /** Bytes that are left unused where the record was. */
+    /** Returns the size of the gap that freeing the record leaves. A large record has its own slab, and leaves none. */
     private static int gap(Packed record) {
         return record.length() > Slabs.LARGE ? 0 : record.length();
     }
 
-    /** Frees a slot: an entry behind it that would not be found beyond a free one moves there, and so on. */
+    /**
+     * Frees a slot by backward-shift deletion: later entries that a probe would no longer reach move up into the hole.
+     */
     private static void closeUp(long[] slots, int slot) {
         int last = slots.length - 1;
         int free = slot;
@@ -175,7 +185,11 @@ final class KeyTable {
         entries += slots.length;
     }
 
-    /** @param left bytes of the gap that was just left */
+    /**
+     * Does a bounded amount of slab cleaning, by moving live records out of slabs with many gaps.
+     *
+     * @param left the size in bytes of the gap that was just created
+     */
     private void fillGaps(int left) {
         int rest = moved * left;
         while (rest > 0) {
@@ -196,9 +210,9 @@ final class KeyTable {
     }
 
     /**
-     * Shows all records of a part where they lie; none may be put meanwhile.
+     * Visits all records of a part in place. The action must not put records.
      *
-     * @return how many there are
+     * @return the number of records in the part
      */
     int forEach(int part, Consumer<Packed> action) {
         if (sizes[part] > 0) {
@@ -223,12 +237,12 @@ final class KeyTable {
         return tag(hashed) | location;
     }
 
-    /** Where a key of this tag should be, if the slot is free. */
+    /** Returns the slot at which probing for this tag starts. */
     private static int first(long[] slots, long tag) {
         return (int) (tag >>> Slabs.LOCATION_BITS) & (slots.length - 1);
     }
 
-    /** Where the key is, or else belongs. */
+    /** Returns the key's slot, or the free slot in which the key belongs. */
     private int slot(long[] slots, long tag, byte[] key, int from, int to) {
         int slot = first(slots, tag);
         while (slots[slot] != 0
@@ -239,7 +253,7 @@ final class KeyTable {
         return slot;
     }
 
-    /** Where this very entry is, or else a free slot for it. */
+    /** Returns the slot that holds exactly this entry, or a free slot for it. */
     private static int slot(long[] slots, long entry) {
         int slot = first(slots, entry);
         while (slots[slot] != 0 && slots[slot] != entry) {
@@ -248,22 +262,22 @@ final class KeyTable {
         return slot;
     }
 
-    /** Keys, those with nothing but a tombstone included. */
+    /** Returns the number of keys, including those that have only a tombstone. */
     int size() {
         return size;
     }
 
-    /** Keys that hold a value. */
+    /** Returns the number of keys that hold a value. */
     int liveKeys() {
         return liveKeys;
     }
 
-    /** Length of all records' lines. */
+    /** Returns the total length of the records when encoded as lines. */
     long lineBytes() {
         return lineBytes;
     }
 
-    /** Bytes that records take, with the gaps between them. */
+    /** Returns the bytes that the records use, including the gaps between them. */
     long recordBytes() {
         return slabs.used();
     }
@@ -279,9 +293,10 @@ final class KeyTable {
     }
 
     /**
-     * Moves records off the heap, as far as there is room, until they and their keys' entries take at most so much of it.
+     * Moves records off the heap until records and entries use at most this many bytes of heap, or no more can be
+     * moved.
      *
-     * @return whether any were moved
+     * @return whether any records were moved
      */
     boolean fitHeap(long bytes) {
         boolean hasMoved = false;
@@ -291,7 +306,7 @@ final class KeyTable {
         return hasMoved;
     }
 
-    /** Bytes of heap that records may need: see {@link Slabs#claimed}, and keys have entries. */
+    /** Returns the bytes of heap that the table may need: {@link Slabs#claimed} plus the slots. */
     long claimedBytes() {
         return slabs.claimed() + entries * Long.BYTES;
     }
@@ -306,16 +321,17 @@ final class KeyTable {
     }
 
     /**
-     * All records; tolerates changes while it is walked, and then may or may not show them. They come part by part, and those
-     * of a part are put fastest one after another: so a table fills faster in the order of another of the same seed.
+     * Iterates over all records. The table may change meanwhile, and the iterator may or may not show the changes.
+     * Records come part by part, and consecutive puts into one part are fastest, so this order fills another table with
+     * the same seed quickly.
      */
     Iterator<Packed> iterator() {
         return new Walk();
     }
 
     /**
-     * Takes the records of a part at once, copies of all but large ones: a walk may last, and must not keep whole slabs from
-     * going.
+     * An iterator that takes one part at a time. It copies all but the large records, because an iteration may last
+     * long and must not keep whole slabs from being freed.
      */
     private final class Walk implements Iterator<Packed> {
         private int nextPart;

@@ -2,24 +2,27 @@ package io.kvorum.storage.table;
 
 import java.util.Arrays;
 
-/** Writes entries of a {@link KeyBlock}. */
+/** A growable buffer that encodes entries of a {@link KeyBlock}. */
 final class KeyWriter {
     private static final int LONGEST_NUMBER = 5;
 
     private byte[] bytes;
     private int end;
 
-    /** @param room bytes to come, but for the numbers of two entries; more are taken as well */
+    /**
+     * Creates an empty buffer.
+     *
+     * @param room the expected number of bytes, not counting the length fields of two entries
+     */
     KeyWriter(int room) {
         bytes = new byte[4 * LONGEST_NUMBER + room];
     }
 
-    /** What was written, and more bytes behind it. */
+    /** Returns the backing array, which is valid up to {@link #end()}. */
     byte[] bytes() {
         return bytes;
     }
 
-    /** Where that ends. */
     int end() {
         return end;
     }
@@ -28,7 +31,7 @@ final class KeyWriter {
         end = 0;
     }
 
-    /** Begins an entry; its last part follows. */
+    /** Writes the two length fields of an entry. The rest of the key must follow. */
     void entry(int shared, int rest) {
         if (bytes.length - end < 2 * LONGEST_NUMBER + rest) {
             bytes = Arrays.copyOf(bytes, 2 * bytes.length + rest);
@@ -46,7 +49,7 @@ final class KeyWriter {
         bytes[end++] = (byte) left;
     }
 
-    /** Writes a part of a key. */
+    /** Writes a range of a key's bytes. */
     void piece(byte[] key, int from, int to) {
         System.arraycopy(key, from, bytes, end, to - from);
         end += to - from;

@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The digests of the large records that were read last. Every replica needs one for every read, and making it means reading the whole
- * value. Used on the store's thread.
+ * An LRU cache of the digests of large records. Every replica needs a digest for every read, and computing one reads
+ * the whole value. Used on the store's thread.
  */
 final class LargeDigests {
-    /** A shorter record is hashed in about the time that keeping its digest takes. */
+    /** A shorter record is hashed in about the time that caching its digest would take. */
     private static final int MIN_BYTES = 8 * 1024;
 
     private static final int MAX = 2_048;
@@ -21,7 +21,7 @@ final class LargeDigests {
         this.packer = packer;
     }
 
-    /** @param packed what the store holds of the key now */
+    /** Returns the digest of {@code packed}, which must be the key's current record. */
     RecordDigest of(String key, Packed packed) {
         if (packed.length() < MIN_BYTES) {
             return packer.digest(packed);
@@ -33,7 +33,7 @@ final class LargeDigests {
         return digest;
     }
 
-    /** To be called whenever the key's record is replaced or removed. */
+    /** Must be called whenever the key's record is replaced or removed. */
     void forget(String key) {
         if (!known.isEmpty()) {
             known.remove(key);

@@ -4,9 +4,9 @@ import io.kvorum.request.ListedValue;
 import java.util.List;
 
 /**
- * What a list shows of a key that holds a value.
+ * One entry of a key listing.
  *
- * @param dots the same on every replica that holds the same of the key, see {@link Packer#hashOfDots}
- * @param values one, or those of all siblings that are no tombstones and have not ended, the latest first
+ * @param dots a hash that is equal on all replicas that hold the same version of the key; see {@link Packer#hashOfDots}
+ * @param values the siblings that are neither tombstones nor expired, latest first
  */
 public record ListedKey(String key, long dots, List<ListedValue> values) {}

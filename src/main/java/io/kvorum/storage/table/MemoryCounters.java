@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** The {@link PrefixCounter}s of a {@link MemoryStore}. Each scans the table part by part, and follows changes in the parts behind it. */
+/**
+ * The {@link PrefixCounter}s of a {@link MemoryStore}. Each counter scans the table part by part, and tracks changes to
+ * the parts that it has already counted.
+ */
 final class MemoryCounters implements KeyTable.Observer {
     /** About a millisecond of work. */
     private static final int RECORDS_PER_SLICE = 4_096;
@@ -27,7 +30,11 @@ final class MemoryCounters implements KeyTable.Observer {
         }
     }
 
-    /** @param memory what a record counts against the store's limit */
+    /**
+     * Starts without counters.
+     *
+     * @param memory gives the bytes that a record counts against the store's memory limit
+     */
     MemoryCounters(ToLongFunction<Packed> memory) {
         this.memory = memory;
     }
@@ -51,7 +58,9 @@ final class MemoryCounters implements KeyTable.Observer {
         return part < KeyTable.PARTS;
     }
 
-    /** One pass serves all scans that have come to this part. Returns the number of its records. */
+    /**
+     * Counts one part, in a single pass for all scans that have reached it. Returns the number of records in the part.
+     */
     private int count(KeyTable table, int part) {
         int records = table.forEach(part, record -> {
             for (Scan scan : scans) {

@@ -1,13 +1,16 @@
 package io.kvorum.storage.table;
 
 /**
- * How much memory a store may take.
+ * The memory limits of a store.
  *
- * @param recordBytes writes that take more room than what they replace are refused while records take so much of the heap
- * @param queueBytes what waits for the disk may take so much in any case, and more while records leave some of theirs
- * @param regionBytes regions that the heap gives to large objects as a whole, as G1 does; 0 when it gives them what they need
- * @param offHeapBytes what small records may take outside the heap, once they have filled their share of it
- * @param slabBytes of a slab of small records, where the regions do not decide that; the simulation has few records, and lowers it
+ * @param recordBytes the heap limit for records. At the limit, writes that are larger than what they replace are
+ *     refused
+ * @param queueBytes the memory guaranteed to writes that wait for the disk. They may also use what the records leave
+ *     free
+ * @param regionBytes the region size, if the heap allocates whole regions to large objects as G1 does; otherwise 0
+ * @param offHeapBytes the off-heap memory that small records may use once they have filled their share of the heap
+ * @param slabBytes the size of a slab of small records, unless the region size decides it. The simulation has few
+ *     records, and lowers it
  */
 public record MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes, int slabBytes) {
     private static final long ARRAY_HEADER = 16;
@@ -21,42 +24,54 @@ public record MemorySettings(long recordBytes, long queueBytes, int regionBytes,
         }
     }
 
-    /** With slabs of the usual size. */
+    /** Creates settings with the default slab size. */
     public MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes) {
         this(recordBytes, queueBytes, regionBytes, offHeapBytes, Slabs.USUAL);
     }
 
-    /** For a store that keeps all its records on the heap. */
+    /** Creates settings for a store that keeps all its records on the heap. */
     public MemorySettings(long recordBytes, long queueBytes, int regionBytes) {
         this(recordBytes, queueBytes, regionBytes, 0);
     }
 
     /**
-     * Gaps between small records may grow to one in so many bytes. Fewer gaps cost more copying, which is worth it where memory is
-     * so dear that records also lie off the heap.
+     * Returns n, such that gaps may grow to 1/n of the space of small records. Fewer gaps cost more copying, which pays
+     * when memory is so scarce that records are also kept off the heap.
      */
     int gapPart() {
         return offHeapBytes == 0 ? 4 : 16;
     }
 
-    /** By how much records may exceed their limit: when a start brings removed ones back, or when they grow beside their values. */
+    /**
+     * Returns by how much records may exceed their limit, which happens when a restart brings removed records back, or
+     * when their metadata grows.
+     */
     public long excessBytes() {
         return recordBytes / 6;
     }
 
-    /** How many bytes of records like the counter's fit into the store. Only small ones can use the memory off the heap. */
+    /**
+     * Returns how many bytes of records fit in the store, given the counter's mix of large and small ones. Only small
+     * records can use off-heap memory.
+     */
     public long capacityFor(PrefixCounter counter) {
         long large = counter.largeBytes();
         double largeShare = large == 0 ? 0 : (double) large / Math.max(large, counter.bytes());
         return Math.round(1 / (largeShare / recordBytes + (1 - largeShare) / ((double) recordBytes + offHeapBytes)));
     }
 
-    /** What a packed record of this length counts against the limit, with the gaps that small ones may leave. */
+    /**
+     * Returns what a packed record of this length counts against the limit, including a small record's share of the
+     * gaps.
+     */
     long claimedBytes(int length) {
         return length > Slabs.LARGE ? heapBytes(length) : heapBytes(length) * gapPart() / (gapPart() - 1);
     }
 
-    /** What the heap gives to an array of bytes: as many as fit share a region, and nothing else fits in beside large ones. */
+    /**
+     * Returns the heap that a byte array of this length really costs. Arrays that fit in a region divide it among them,
+     * and a larger array takes whole regions.
+     */
     public long heapBytes(int length) {
         long object = ARRAY_HEADER + length;
         if (regionBytes == 0) {

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** A store that holds every record in memory, packed. */
+/** The store of the memory engine, which holds every record in memory in {@link Packed} form. */
 public final class MemoryStore implements Store, RecordMemory {
-    /** What a key takes of the table at most, beside its record: an entry in a table that has just doubled. */
+    /** The maximum table overhead per key, which is reached just after a part has doubled. */
     private static final int ENTRY_BYTES = 22;
 
     private final long seed;
@@ -30,7 +30,7 @@ public final class MemoryStore implements Store, RecordMemory {
     private final LargeDigests largeDigests = new LargeDigests(packer);
     private final MemoryCounters counters = new MemoryCounters(this::claimedBy);
     private final Map<Expired, ExpiredRecords> expired = new EnumMap<>(Expired.class);
-    /** All written by the one thread, read by scrapes of the metrics. */
+    /** The store's thread writes these volatile fields, and metric scrapes read them. */
     private volatile int liveKeys;
 
     private volatile long smallMemory;
@@ -39,18 +39,25 @@ public final class MemoryStore implements Store, RecordMemory {
     private volatile long claimed;
     private volatile boolean hasLeftHeap;
 
-    /** Changes so far: by it a record that was found knows that others may have taken its place. */
+    /** Counts changes, so that a {@link StoredRecord} can detect that its memory may have been reused. */
     private long changes;
 
     private long removedBytes;
     private long removedMemory;
 
-    /** False while no key ever had attributes, of which a promise is one: then nobody has to look for reserved keys. */
+    /**
+     * False until some key has attributes, such as a Paxos promise. Until then, scans for reserved keys can be skipped.
+     */
     private boolean mayHoldReserved;
-    /** Null until somebody follows keys. */
+    /** Null until a client watches keys. */
     private Journal journal;
 
-    /** @param seed of the hash of keys: a snapshot is read back fastest into a store of the seed of the one it was taken of */
+    /**
+     * Creates an empty store.
+     *
+     * @param seed the seed of the key hash. A snapshot loads fastest into a store with the same seed as the store that
+     *     wrote it
+     */
     public MemoryStore(long seed, MemorySettings memory) {
         this.seed = seed;
         settings = memory;
@@ -82,7 +89,10 @@ public final class MemoryStore implements Store, RecordMemory {
         }
     }
 
-    /** A tombstone is news even where there was no value: another replica may hold the one that it deletes. */
+    /**
+     * Whether watchers must hear of a change. A tombstone counts even if there was no value here, because another
+     * replica may hold the value that it deletes.
+     */
     private boolean isNews(Packed before, Packed after) {
         return after == null
                 ? Packed.hasValue(before.facts())
@@ -100,7 +110,7 @@ public final class MemoryStore implements Store, RecordMemory {
         return packed == null ? Fingerprint.NO_VALUE : packer.fingerprint(packed, nowMillis);
     }
 
-    /** Spares the commonest write, a plain value without a TTL, a visit to every index. */
+    /** A quick check that lets the most common write, a plain value without a TTL, skip the expiry indexes. */
     private boolean mayBecomeDue(long facts) {
         return mayHoldReserved || Packed.ends(facts) || !Packed.hasValue(facts);
     }
@@ -129,7 +139,7 @@ public final class MemoryStore implements Store, RecordMemory {
         changed();
     }
 
-    /** Puts a record that was read back, unless the key has one already; says whether it did. */
+    /** Stores a record read from a file unless its key is present, and returns whether it did. */
     public boolean putIfAbsent(FastLine line) {
         mayHoldReserved |= line.keyAttributesFrom() < line.keyAttributesTo();
         boolean isNew = table.putIfAbsent(packer.pack(line));
@@ -139,7 +149,8 @@ public final class MemoryStore implements Store, RecordMemory {
 
     private void changed() {
         changes++;
-        // A volatile field costs little to read and much to write, and most records replace one of their size.
+        // Volatile reads are cheap and volatile writes are not. Most records replace one of the same size, so compare
+        // first.
         if (liveKeys != table.liveKeys()) {
             liveKeys = table.liveKeys();
         }
@@ -286,7 +297,7 @@ public final class MemoryStore implements Store, RecordMemory {
         return digests.next(table);
     }
 
-    /** A list without a directory. */
+    /** Lists keys without grouping them into directories. */
     public Supplier<KeyPage> list(String prefix, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
         return list(prefix, null, afterOrNull, maxKeys, maxBytes, nowMillis);
     }
@@ -314,12 +325,18 @@ public final class MemoryStore implements Store, RecordMemory {
         return next == KeyTable.PARTS ? null : Integer.toString(next);
     }
 
-    /** All records, packed; tolerates changes while it is walked, and then may or may not show them. */
+    /**
+     * Iterates over all packed records. The store may change meanwhile, and the iterator may or may not show the
+     * changes.
+     */
     public Iterator<Packed> packed() {
         return table.iterator();
     }
 
-    /** Puts the lines of packed records in place of other lines; on any thread that they were handed to. */
+    /**
+     * Replaces the buffer's content with the lines of these records. Callable from any thread to which the records were
+     * handed.
+     */
     public void lines(List<Packed> packed, FastLineBuffer lines) {
         lines.clear();
         for (Packed one : packed) {
@@ -327,7 +344,7 @@ public final class MemoryStore implements Store, RecordMemory {
         }
     }
 
-    /** All records; tolerates changes like {@link #packed}. */
+    /** Iterates over all records, and tolerates changes as {@link #packed} does. */
     public Iterator<StoredRecord> records() {
         Iterator<Packed> packed = packed();
         return new Iterator<>() {

@@ -8,19 +8,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A walk over a {@link KeyTable}, part by part. Between slices it keeps only keys: a copy of a record could outlive the tombstone that
- * deletes it. The table is not in ring order, so the walk looks at every key, whatever ranges it selects.
+ * A scan of a {@link KeyTable}, part by part. Between slices it keeps only keys, because a copy of a record could
+ * outlive the tombstone that deletes it. The table is not in ring order, so the scan examines every key, whatever
+ * ranges it selects.
  */
 final class MemoryWalk implements Walk {
     private final Records records;
     private final Selection selection;
     private int nextPart;
-    /** Selected keys of the last part, for which its slice had no room. Copies of the walk share the list. */
+    /** Selected keys of the last part that did not fit in the previous slice. Copies of the scan share this list. */
     private List<byte[]> left;
 
     private boolean hasRoom;
 
-    /** What a walk needs of its store. */
+    /** The parts of the store that a scan needs. */
     record Records(KeyTable table, Packer packer, Function<Packed, StoredRecord> stored) {}
 
     MemoryWalk(Records records, Selection selection, int nextPart, List<byte[]> left) {

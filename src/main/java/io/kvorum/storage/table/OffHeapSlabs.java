@@ -5,11 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * The {@link Slabs} that were moved out of the heap, by their numbers. Their buffers are used again and never given back, because
- * only a garbage collection at some later time would free them. One thread at a time.
+ * The {@link Slabs} that were moved off the heap, indexed by slab number. Their direct buffers are reused instead of
+ * released, because only some later garbage collection would free them. Not thread-safe.
  */
 final class OffHeapSlabs {
-    /** The number that a record begins with takes at most so many bytes, and no record is shorter. */
+    /** The maximum size of the length field with which a record starts. No record is shorter than this. */
     private static final int LENGTH_BYTES = 5;
 
     private final int slabLength;
@@ -19,13 +19,17 @@ final class OffHeapSlabs {
     private ByteBuffer[] slabs = {};
     private int count;
 
-    /** @param bytes that all slabs may take together */
+    /**
+     * Creates an empty pool.
+     *
+     * @param bytes the limit for all slabs together
+     */
     OffHeapSlabs(long bytes, int slabLength) {
         this.slabLength = slabLength;
         most = bytes / slabLength;
     }
 
-    /** Bytes of as many slabs as there may be. */
+    /** Returns the total size of the maximum number of slabs. */
     long capacity() {
         return most * slabLength;
     }
@@ -34,7 +38,7 @@ final class OffHeapSlabs {
         return count < most;
     }
 
-    /** Takes a copy of a slab. */
+    /** Copies a slab off the heap. */
     void add(int slab, byte[] bytes) {
         if (slab >= slabs.length) {
             slabs = Arrays.copyOf(slabs, 2 * slab);
@@ -49,13 +53,13 @@ final class OffHeapSlabs {
         count--;
     }
 
-    /** Bytes that the record at this place takes. */
+    /** Returns the length of the record at this offset. */
     int length(int slab, int at) {
         slabs[slab].get(at, head);
         return new Packed(head, 0).length();
     }
 
-    /** A copy of the record at this place. */
+    /** Returns a copy of the record at this offset. */
     Packed get(int slab, int at) {
         byte[] copy = new byte[length(slab, at)];
         slabs[slab].get(at, copy);

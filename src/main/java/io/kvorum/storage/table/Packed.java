@@ -4,36 +4,31 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import io.kvorum.ring.KeyHash;
 import java.util.Arrays;
 
-/** A packed record where it lies, as {@link Packer} made it. */
+/** A view of one record in the in-memory format of {@link Packer}, within an array that may also hold other records. */
 public final class Packed {
-    /** What a sibling holds. Digests are made of these numbers too, and nodes compare them: they never change. */
+    /** The kinds of sibling. These numbers go into the digests that nodes compare, so they must never change. */
     static final int TOMBSTONE = 0;
 
     static final int TEXT = 1;
     static final int TYPED = 2;
-    /** Is added when the sibling has attributes. */
+    /** A flag that is added to the kind if the sibling has attributes. */
     static final int ATTRIBUTED = 4;
 
     private final byte[] bytes;
     private final int at;
 
-    /**
-     * Copies nothing.
-     *
-     * @param bytes those of other records as well
-     * @param at where the record begins
-     */
+    /** Creates a view of the record that starts at offset {@code at}, without copying. */
     Packed(byte[] bytes, int at) {
         this.bytes = bytes;
         this.at = at;
     }
 
-    /** The bytes among which it lies, as they are. */
+    /** Returns the backing array, not a copy. */
     byte[] bytes() {
         return bytes;
     }
 
-    /** Where it begins. */
+    /** Returns the record's offset in the backing array. */
     int at() {
         return at;
     }
@@ -42,31 +37,31 @@ public final class Packed {
         return new PackedReader(bytes, at);
     }
 
-    /** A reader that stands before the key. */
+    /** Returns a reader positioned at the key. */
     PackedReader content() {
         PackedReader in = reader();
         in.begin();
         return in;
     }
 
-    /** Bytes that it takes. */
+    /** Returns the packed length in bytes. */
     public int length() {
         PackedReader in = reader();
         in.skip();
         return in.at() - at;
     }
 
-    /** The key; made with every call. */
+    /** Decodes the key anew on every call. */
     String key() {
         return content().text();
     }
 
-    /** The key in UTF-8; made with every call. */
+    /** Returns a copy of the key in UTF-8. */
     byte[] utf8() {
         return content().bytes();
     }
 
-    /** Where the key is on the ring. */
+    /** Returns the key's position on the ring. */
     long position() {
         PackedReader in = content();
         int length = in.skip();
@@ -77,7 +72,7 @@ public final class Packed {
         return content().hash(function);
     }
 
-    /** Whether this is a record of the key that is the content of the other bytes, from one place to another. */
+    /** Whether the record's key equals this range of bytes. */
     boolean isOf(byte[] key, int from, int to) {
         PackedReader in = content();
         int length = in.skip();
@@ -105,19 +100,22 @@ public final class Packed {
         return (facts & 1) != 0;
     }
 
-    /** Whether any sibling ends by itself. */
+    /** Whether any sibling has an expiry. */
     static boolean ends(long facts) {
         return (facts & 2) != 0;
     }
 
-    /** What is said of the record behind its key. */
+    /**
+     * Returns the summary field that follows the key. It combines the line length with the flags {@link #hasValue} and
+     * {@link #ends}.
+     */
     long facts() {
         PackedReader in = content();
         in.skip();
         return in.number();
     }
 
-    /** Whether anything stands behind the siblings; reads no value. */
+    /** Whether the key's own attributes follow the siblings. Reads no values. */
     boolean hasKeyAttributes() {
         PackedReader in = content();
         in.skip();
@@ -134,7 +132,7 @@ public final class Packed {
         return in.hasMore();
     }
 
-    /** For those who only count. */
+    /** Builds the summary field, which lets callers count records without decoding them. */
     static long facts(int lineLength, boolean hasValue, boolean ends) {
         return (long) lineLength << 2 | (ends ? 2 : 0) | (hasValue ? 1 : 0);
     }

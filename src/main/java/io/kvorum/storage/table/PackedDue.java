@@ -5,7 +5,10 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Needed;
 
-/** {@link Expired#dueMillis} for packed records. It runs with every write and for every record of a search, so it seldom unpacks one. */
+/**
+ * An implementation of {@link Expired#dueMillis} for packed records. It runs on every write and for every record of a
+ * search, so it rarely unpacks a record.
+ */
 final class PackedDue {
     private PackedDue() {}
 
@@ -80,7 +83,7 @@ final class PackedDue {
         return in;
     }
 
-    /** Reads a sibling up to its value. */
+    /** Skips a sibling's dot and reads its timestamp. */
     private static HybridTimestamp timestamp(PackedReader in) {
         in.number();
         in.number();

@@ -6,25 +6,25 @@ import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads a packed record from one end to the other. Used by one thread. */
+/** A sequential reader of the fields of a packed record. Not thread-safe. */
 final class PackedReader {
     private final byte[] bytes;
     private int at;
-    /** Where the record ends. */
+    /** The offset at which the record ends, set by {@link #begin}. */
     private int end;
 
-    /** Begins before the length of the record. */
+    /** Creates a reader at this offset, which for a whole record is that of its length field. */
     PackedReader(byte[] bytes, int at) {
         this.bytes = bytes;
         this.at = at;
     }
 
-    /** Where the next piece begins. */
+    /** Returns the offset of the next field. */
     int at() {
         return at;
     }
 
-    /** Passes over the length of the record. */
+    /** Reads the record's length field. */
     void begin() {
         int length = (int) number();
         end = at + length;
@@ -42,7 +42,7 @@ final class PackedReader {
         return number | (long) next << shift;
     }
 
-    /** Passes over a piece that stands after its length; returns the length. */
+    /** Skips a length-prefixed field, and returns its length. */
     int skip() {
         int length = (int) number();
         at += length;
@@ -64,12 +64,14 @@ final class PackedReader {
         return function.hashBytesToLong(bytes, at - length, length);
     }
 
-    /** Passes over what a sibling says behind its timestamp; returns the length of its attributes, which come last. */
+    /**
+     * Skips the part of a sibling after its timestamp. Returns the length of the sibling's attributes, which come last.
+     */
     int skipValue() {
         return skipValue((int) number());
     }
 
-    /** The same behind the number that tells the sibling's kind. */
+    /** Like {@link #skipValue()}, when the sibling's kind has already been read. */
     int skipValue(int kind) {
         int value = kind & ~Packed.ATTRIBUTED;
         if (value == Packed.TYPED) {
@@ -81,7 +83,7 @@ final class PackedReader {
         return skipAttributes(kind);
     }
 
-    /** The value of a sibling of this kind; null for a tombstone. */
+    /** Reads the value of a sibling of this kind, or returns null for a tombstone. */
     Value value(int kind) {
         int value = kind & ~Packed.ATTRIBUTED;
         if (value == Packed.TOMBSTONE) {
@@ -91,22 +93,22 @@ final class PackedReader {
         return new Value(bytes(), type);
     }
 
-    /** Passes over the attributes of a sibling of this kind, if it has any; returns their length. */
+    /** Skips the attributes of a sibling of this kind, if it has any, and returns their length. */
     int skipAttributes(int kind) {
         return (kind & Packed.ATTRIBUTED) == 0 ? 0 : skip();
     }
 
-    /** The same for those of the key, which stand behind all siblings. */
+    /** Skips the key's attributes, which follow the last sibling, and returns their length. */
     int skipKeyAttributes() {
         return hasMore() ? skip() : 0;
     }
 
-    /** Whether the record goes on here. */
+    /** Whether the record has more fields. */
     boolean hasMore() {
         return at < end;
     }
 
-    /** What was passed over last, of this length. */
+    /** Returns the attributes that were just skipped, given their length. */
     Attributes attributes(int length) {
         return Attributes.ofFields(bytes, at - length, at);
     }

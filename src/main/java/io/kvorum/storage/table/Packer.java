@@ -24,15 +24,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records as they lie in memory: a third of the object graph and half of the line, and much cheaper to read than either is
- * to parse. Never leaves the process, so the form is free to change.
+ * The codec for the compact in-memory form of records. A packed record takes a third of the memory of the object graph
+ * and half that of its JSON line, and is much cheaper to read. The format never leaves the process, so it is free to
+ * change.
  *
  * <pre>length of all that follows, key length, key, facts, context size, (actor, counter)*, siblings,
  * (actor, counter, timestamp, kind, [type], [value], [attributes])*, [the key's attributes]</pre>
  *
- * <p>These are the fields of {@link io.kvorum.version.RecordFields}, but for the context, which stands first. Numbers take seven bits a byte, texts, values
- * and attributes stand after their length, and an actor is its place in a list that all records share; the facts are {@link
- * Packed#facts}. One thread packs; any thread unpacks what was handed to it.
+ * <p>These are the fields of {@link io.kvorum.version.RecordFields}, except that the context comes first. Numbers are
+ * varints with seven bits per byte. Strings, values and attributes are length-prefixed. An actor is an index into the
+ * shared {@link Actors} table, and the facts are {@link Packed#facts}. Only one thread packs, but any thread may unpack
+ * a record that was handed to it.
  */
 public final class Packer {
     private static final Hasher64 XXH3 = Hashing.xxh3_64();
@@ -42,9 +44,9 @@ public final class Packer {
     private static final int SCRATCH = 4 * 1024;
 
     private final Actors actors = new Actors();
-    /** Of the one thread that packs: most records are put together here. */
+    /** The packing thread's buffer, in which most records are assembled. */
     private final byte[] scratch = new byte[SCRATCH];
-    /** Valid until the next record is packed. */
+    /** Packs a record. The result is valid until the next record is packed. */
     public Packed pack(byte[] key, Record record) {
         Writer out = writer(longest(key, record));
         out.bytes(key);
@@ -69,10 +71,10 @@ public final class Packer {
         return out.packed();
     }
 
-    /** The same from a line that says it. */
+    /** Packs a record straight from its parsed line. The result is valid until the next record is packed. */
     public Packed pack(FastLine line) {
         byte[] bytes = line.bytes();
-        // What a line says in digits and names takes less room here.
+        // The line's length is enough, because numbers and names take less space when packed.
         Writer out = writer(line.length());
         out.bytes(line.key());
         boolean attributed = line.siblingAttributesFrom() < line.siblingAttributesTo();
@@ -149,11 +151,7 @@ public final class Packer {
         return unpack(packed, packed.key());
     }
 
-    /**
-     * The same for somebody who has the key already.
-     *
-     * @param key the record's own
-     */
+    /** Unpacks a record whose key the caller has already decoded. */
     Record unpack(Packed packed, String key) {
         PackedReader in = packed.content();
         in.skip();
@@ -179,9 +177,9 @@ public final class Packer {
     }
 
     /**
-     * The digest of a packed record: XXH3, 128 bits, over the hashes of its texts, its numbers, and the 128-bit hashes of its
-     * values. Attributes add theirs only where there are some, so that all other records have the digest that they always had. On the
-     * thread that packs.
+     * Computes a packed record's digest: the 128-bit XXH3 of its numbers, the hashes of its strings, and the 128-bit
+     * hashes of its values. Attributes contribute only if present, so records without them keep the digest that they
+     * had before attributes existed. Called on the packing thread.
      */
     public RecordDigest digest(Packed packed) {
         PackedReader in = packed.content();
@@ -219,8 +217,9 @@ public final class Packer {
     }
 
     /**
-     * 64 bits that tell which dots a packed record has seen and holds, and by that all that its siblings say, for a dot is one write
-     * of one key; and which attributes the key has. Costs far less than {@link #digest}, which reads the values. On the thread that packs.
+     * Computes a 64-bit hash of a record's context, its siblings' dots and the key's attributes. A dot identifies one
+     * write to one key, so this also identifies the siblings' content. It is far cheaper than {@link #digest}, which
+     * reads the values. Called on the packing thread.
      */
     public long hashOfDots(Packed packed) {
         PackedReader in = packed.content();
@@ -241,12 +240,16 @@ public final class Packer {
         }
         int length = in.skipKeyAttributes();
         int from = in.at() - length;
-        // Rounds write one dot with several timestamps. All other keys keep the hash that older builds make.
+        // Paxos rounds can write one dot with several timestamps, so timestamps count for reserved keys. All other keys
+        // keep the hash that older builds compute.
         hash += Attributes.sayPromised(packed.bytes(), from, in.at()) ? timestamps : 0;
         return XXH3.hashLongToLong(hash ^ XXH3.hashBytesToLong(packed.bytes(), from, length));
     }
 
-    /** Tells apart records that have seen other writes, or lost a value. Unlike {@link #hashOfDots}, no promise changes it. */
+    /**
+     * Computes a hash that changes when a record sees a new write or loses its value. Unlike {@link #hashOfDots}, it
+     * ignores promises.
+     */
     public long hashOfWrites(Packed packed) {
         PackedReader in = packed.content();
         in.skip();
@@ -262,7 +265,7 @@ public final class Packer {
         return hash;
     }
 
-    /** The {@link Fingerprint} of the record as it is shown at this time; reads no value. */
+    /** Computes the {@link Fingerprint} of the record as clients see it at this time. Reads no values. */
     public long fingerprint(Packed packed, long nowMillis) {
         PackedReader in = packed.content();
         in.skip();
@@ -288,7 +291,7 @@ public final class Packer {
                 XXH3.hashLongToLong(hash ^ actors.at(in.number()).hash()) ^ in.number());
     }
 
-    /** The highest timestamp among a packed record's siblings, which stand in that order. */
+    /** Returns the highest timestamp of a record, which is that of its first sibling. */
     static HybridTimestamp timestamp(Packed packed) {
         PackedReader in = packed.content();
         in.skip();
@@ -304,14 +307,14 @@ public final class Packer {
         return new HybridTimestamp(in.number());
     }
 
-    /** Adds a packed record's line to others. On any thread that the record was handed to. */
+    /** Appends a record's line to the buffer. Callable from any thread to which the record was handed. */
     void addLine(Packed packed, FastLineBuffer lines) {
         byte[] bytes = packed.bytes();
         PackedReader in = packed.content();
         int keyLength = in.skip();
         lines.begin(bytes, in.at() - keyLength, in.at());
         in.number();
-        // The context stands first here, and last in the line.
+        // The context comes first in the packed form, but last in the line.
         PackedReader context = new PackedReader(bytes, in.at());
         for (long numbers = 2 * in.number(); numbers > 0; numbers--) {
             in.number();
@@ -372,7 +375,7 @@ public final class Packer {
 
     private static final class Writer {
         private final byte[] bytes;
-        /** The length of what is written comes before it, when it is known. */
+        /** Starts after space for the length field, which is filled in once the length is known. */
         private int at = LONGEST_NUMBER;
 
         Writer(byte[] bytes) {
@@ -411,7 +414,7 @@ public final class Packer {
         }
     }
 
-    /** What a digest is made of. */
+    /** A buffer of the numbers from which a digest is computed. */
     private static final class Parts {
         private ByteBuffer parts = ByteBuffer.allocate(16 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
 

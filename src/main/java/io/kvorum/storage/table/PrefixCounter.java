@@ -2,13 +2,15 @@ package io.kvorum.storage.table;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much the records with one key prefix take in a store. Written on the store's thread, and read on any. */
+/**
+ * The total size of a store's records with one key prefix. Written on the store's thread, and readable from any thread.
+ */
 public final class PrefixCounter {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong largeBytes = new AtomicLong();
     private volatile boolean isComplete;
 
-    /** Their memory with the memory engine, and the length of their lines with the disk engine. */
+    /** Returns the records' memory use with the memory engine, or the length of their lines with the disk engine. */
     public long bytes() {
         return bytes.get();
     }
@@ -18,7 +20,7 @@ public final class PrefixCounter {
         return largeBytes.get();
     }
 
-    /** False while some records that were there before the counter have not been counted. */
+    /** False until all records that existed before the counter was created have been counted. */
     public boolean isComplete() {
         return isComplete;
     }

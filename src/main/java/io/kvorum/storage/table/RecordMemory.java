@@ -1,9 +1,12 @@
 package io.kvorum.storage.table;
 
-/** What the records of a store take of the memory, in bytes. Callable from any thread, except {@link #memory} and {@link #removedMemory}. */
+/**
+ * The memory use of a store's records, in bytes. Callable from any thread, except for {@link #memory} and
+ * {@link #removedMemory}.
+ */
 public interface RecordMemory {
 
-    /** Of a store that keeps its records elsewhere. */
+    /** All zeros, for a store that keeps its records on disk. */
     RecordMemory NONE = new None(0, 0, 0, false, 0, 0, 0);
 
     /** See {@link #NONE}. */
@@ -17,27 +20,31 @@ public interface RecordMemory {
             long removedMemory)
             implements RecordMemory {}
 
-    /** What records take, with the gaps between them and the index of their keys. */
+    /** Returns the memory of the records, the gaps between them and the key index. */
     long memory();
 
-    /** What counts against {@link #memoryLimit}: {@link #claimedMemory}, and the same for the records that fit off the heap. */
+    /**
+     * Returns what counts against {@link #memoryLimit}: {@link #claimedMemory} plus the claim of the records that fit
+     * off the heap.
+     */
     long usedMemory();
 
     /** The part of {@link #memory} that is on the heap. */
     long heapMemory();
 
-    /** Whether any record ever lay off the heap. */
+    /** Whether any record was ever moved off the heap. */
     boolean hasLeftHeap();
 
     /**
-     * What {@link #usedMemory} may grow to while large records keep their share of it: only small ones can use the memory off the heap. It is
-     * reached exactly when {@link #claimedMemory} fills the records' share of the heap, so that the two figures tell when writes are refused.
+     * Returns how far {@link #usedMemory} can grow if the proportion of large records stays the same. Only small
+     * records can use off-heap memory. The limit is reached exactly when {@link #claimedMemory} fills the records'
+     * share of the heap, so comparing the two figures shows when writes are refused.
      */
     long memoryLimit();
 
-    /** The heap to reckon with for the records: what they take, their keys' entries and index, and as many gaps as there may be. */
+    /** Returns the heap that the records may need, including table entries, the key index and the maximum of gaps. */
     long claimedMemory();
 
-    /** What all records removed so far would take if they came back. */
+    /** Returns the memory that all records removed so far would need if a restart brought them back. */
     long removedMemory();
 }

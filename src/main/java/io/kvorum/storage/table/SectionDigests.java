@@ -4,27 +4,28 @@ import io.kvorum.ring.Sections;
 import java.util.function.ToLongFunction;
 
 /**
- * For each of the ring's {@link Sections} the hashes of all records in it, joined by XOR: two replicas for which the result is
- * the same hold the same there. Nobody pays for it before it is asked for the first time; then the table is gone through part by
- * part, and what is put into those parts is reckoned in from then on. One thread at a time.
+ * The digests that anti-entropy compares: for each of the ring's {@link Sections}, the XOR of the hashes of its
+ * records. Two replicas with equal digests hold the same records in that section. The digests cost nothing until they
+ * are first requested. Then the table is scanned part by part, and changes to scanned parts update the digests. Not
+ * thread-safe.
  */
 final class SectionDigests implements KeyTable.Observer {
-    /** Records that are hashed in one go: about a millisecond. */
+    /** Records hashed in one step, which takes about a millisecond. */
     private static final int AT_ONCE = 4_096;
 
     private final ToLongFunction<Packed> hash;
-    /** Null before anybody asked. */
+    /** Null until the first request. */
     private long[] digests;
 
-    /** Parts of the table that are reckoned in. */
+    /** The number of table parts that the digests include so far. */
     private int parts;
 
-    /** @param hash of what a record says */
+    /** Creates digests that use this hash of a record's content. */
     SectionDigests(ToLongFunction<Packed> hash) {
         this.hash = hash;
     }
 
-    /** Goes on through the table; yields the digests when it has come to its end, and null before. */
+    /** Continues the scan. Returns the digests once the scan is complete, and null until then. */
     long[] next(KeyTable table) {
         if (digests == null) {
             digests = new long[Sections.COUNT];

@@ -5,17 +5,19 @@ import io.kvorum.ring.RangeKeys;
 import java.util.function.Predicate;
 
 /**
- * The records that a {@link Walk} shows. A store may use an index for any of the conditions.
+ * The conditions that select the records of a {@link Walk}. A store may use an index for any of them.
  *
- * @param keys asked on any thread; a {@link RangeKeys} also tells where on the ring they are
- * @param reservedOnly only keys that have a promise
- * @param deletedBefore unless 0, only records without a current value that were written before, in milliseconds since 1970
+ * @param keys the key filter, which may be called from any thread. A {@link RangeKeys} also gives the keys' ranges on
+ *     the ring
+ * @param reservedOnly selects only keys that have a Paxos promise
+ * @param deletedBefore unless 0, selects only records that have no current value and were written before this time, in
+ *     epoch milliseconds
  */
 public record Selection(Predicate<String> keys, boolean reservedOnly, long deletedBefore) {
 
     public static final Selection ALL = new Selection(key -> true, false, 0);
 
-    /** Where on the ring the records may be. */
+    /** Returns the ring ranges that may contain selected records. */
     public KeyRanges ranges() {
         return keys instanceof RangeKeys named ? named.ranges() : KeyRanges.ALL;
     }

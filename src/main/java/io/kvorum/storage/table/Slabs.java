@@ -7,50 +7,56 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Memory of packed records. They lie one after another in slabs of a megabyte or some. To the collector of the heap a slab is
- * one object that refers to none: it neither copies nor marks records one by one.
+ * The allocator for packed records, which stores them back to back in byte arrays (slabs) of one or a few megabytes.
+ * The garbage collector sees a slab as one object without references, so it never copies or marks individual records.
  *
- * <p>A record can be written over by one that takes as much. One that is freed leaves a gap. When gaps pass their share
- * ({@link MemorySettings#gapPart}), the owner moves the records of the slab that has the most of them ({@link #nextToMove}), and the slab goes. That is a log
- * cleaner as in Rumble, Kejriwal and Ousterhout, "Log-structured Memory for DRAM-based Storage", FAST 2014. One thread at a
- * time. What {@link #get} returned is valid until the next change; a large record is never written over, and can be read by
- * any thread it was handed to, for as long as it is kept.
+ * <p>A record can be overwritten in place by one of the same size. A freed record leaves a gap. When gaps exceed their
+ * share ({@link MemorySettings#gapPart}), the owner moves the live records out of the emptiest slab
+ * ({@link #nextToMove}), which is then released. This is a log cleaner as in Rumble, Kejriwal and Ousterhout,
+ * "Log-structured Memory for DRAM-based Storage", FAST 2014.
  *
- * <p>Every slab begins on the heap, where records are read without a copy. When the heap has no room left, the owner has the oldest
- * slabs moved off it ({@link #moveOffHeap}); their records keep their locations.
+ * <p>Every slab starts on the heap, where records are read without copying. When the heap is full, the owner moves the
+ * oldest slabs off it ({@link #moveOffHeap}), and their records keep their locations. A location is a positive number
+ * of at most {@value #LOCATION_BITS} bits, which combines a slab number and an offset.
  *
- * <p>A location is a positive number of at most {@value #LOCATION_BITS} bits: a slab and a place in it.
+ * <p>Not thread-safe. The result of {@link #get} is valid until the next change. A large record is never overwritten,
+ * so any thread to which it was handed can read it indefinitely.
  */
 final class Slabs {
     static final int LOCATION_BITS = 44;
 
-    /** A larger record has a slab of its own, which goes with it. */
+    /** A larger record gets a slab of its own, which is released with the record. */
     static final int LARGE = 32 * 1024;
 
-    /** Records take multiples of so many bytes: a number in them that grew by a digit mostly still fits. */
+    /**
+     * Record sizes are rounded up to a multiple of this, so a record usually still fits in place when one of its
+     * numbers grows.
+     */
     private static final int GRAIN = 8;
 
-    /** Of the number of grains before a record. */
+    /** The bits of a location that hold the offset, in units of {@link #GRAIN}. */
     private static final int PLACE_BITS = 20;
 
     private static final int MAX_SLABS = 1 << (LOCATION_BITS - PLACE_BITS);
     static final int USUAL = 1 << 20;
     private static final int LONGEST = GRAIN << PLACE_BITS;
-    /** More than the header of an array. */
+    /** An upper bound on the size of an array's object header. */
     private static final int HEADER = 64;
 
     private static final int SHORTEST = 4 * 1024;
-    /** So many slabs may be gaps in any case: a small store is not worth the work. */
+    /** This many slabs' worth of gaps is always tolerated, because a small store is not worth cleaning. */
     private static final long SLABS_OF_GAPS = 2;
 
     private final MemorySettings memory;
     private final int fullLength;
     private final OffHeapSlabs offHeap;
-    /** The slabs on the heap that have the full length and take no more records, oldest first. */
+    /** The full-length slabs on the heap that accept no more records, oldest first. */
     private final Set<Integer> movable = new LinkedHashSet<>();
-    /** Null for a number that is free, and for a slab that is off the heap. */
+    /** Indexed by slab number. Null for an unused number, and for a slab that is off the heap. */
     private byte[][] slabs = new byte[8][];
-    /** Bytes of a slab that small records took and that they still take. */
+    /**
+     * For each slab, the bytes ever allocated to small records ({@code used}), and those not yet freed ({@code live}).
+     */
     private int[] used = new int[8];
 
     private int[] live = new int[8];
@@ -58,16 +64,16 @@ final class Slabs {
     private long liveInAll;
     private long usedOffHeap;
 
-    /** What the heap gives to large records. */
+    /** The heap that large records use. */
     private long largeInAll;
 
-    /** No slab has the number zero, so that no location is zero. */
+    /** Slab numbers start at 1, so that no location is zero. */
     private int numbers = 1;
 
     private final ArrayDeque<Integer> freeNumbers = new ArrayDeque<>();
-    /** The slab that takes small records, 0 when there is none yet. */
+    /** The slab that receives new small records, or 0 if there is none yet. */
     private int open;
-    /** The slab whose records are being moved, 0 when there is none, and the next of them. */
+    /** The slab that is being cleaned, or 0 if none is. {@code victimAt} is the offset of its next record. */
     private int victim;
 
     private int victimAt;
@@ -78,13 +84,16 @@ final class Slabs {
         offHeap = new OffHeapSlabs(memory.offHeapBytes(), fullLength);
     }
 
-    /** An array that fills a region of G1 stays where it is; others are copied twice before they may. */
+    /**
+     * Returns the length of a full slab. G1 never moves an array that fills a region, but copies smaller ones twice
+     * before they settle.
+     */
     static int fullLength(MemorySettings memory) {
         int region = memory.regionBytes();
         return (region >= USUAL && region <= LONGEST ? region : memory.slabBytes()) - HEADER;
     }
 
-    /** Takes a copy of a record; returns its location. */
+    /** Stores a copy of a record, and returns its location. */
     long add(Packed record) {
         int length = record.length();
         int room = room(length);
@@ -103,7 +112,7 @@ final class Slabs {
         return location(slab, at);
     }
 
-    /** Writes a copy of a record over that at the location if it takes as much; says whether it did. */
+    /** Overwrites the record at a location if the new record needs the same space, and returns whether it did. */
     boolean replace(long location, Packed record) {
         int length = record.length();
         if (length > LARGE || room(length) != room(length(location))) {
@@ -125,7 +134,7 @@ final class Slabs {
     private int withRoomFor(int room) {
         if (open == 0 || slabs[open].length - used[open] < room) {
             int full = open;
-            // As much again as there is, so that a small store takes little.
+            // Double the total size with each new slab, so that a small store uses little memory.
             long more = Math.min(fullLength, Math.max(SHORTEST, usedInAll));
             open = opened((int) Math.max(more, room));
             if (full != 0 && live[full] == 0) {
@@ -149,7 +158,7 @@ final class Slabs {
         return number;
     }
 
-    /** The record at a location that was not freed. */
+    /** Returns the record at a location, which must not have been freed. */
     Packed get(long location) {
         byte[] bytes = slabs[slab(location)];
         return bytes == null ? offHeap.get(slab(location), place(location)) : new Packed(bytes, place(location));
@@ -161,7 +170,7 @@ final class Slabs {
                 : get(location).length();
     }
 
-    /** Moves one slab off the heap; says whether there was one, and room for it. */
+    /** Moves the oldest movable slab off the heap. Returns false if there is no such slab, or no off-heap capacity. */
     boolean moveOffHeap() {
         if (!offHeap.hasRoom() || movable.isEmpty()) {
             return false;
@@ -174,7 +183,6 @@ final class Slabs {
         return true;
     }
 
-    /** Gives back the memory of a record. */
     void free(long location) {
         int slab = slab(location);
         int length = length(location);
@@ -207,8 +215,8 @@ final class Slabs {
     }
 
     /**
-     * A location whose record must be moved, added anew and then freed here, if it was not freed before; 0 when gaps are
-     * few. Nothing may be freed between this and that.
+     * Returns the location of the next record in the slab being cleaned, or 0 if there are few gaps. If that record is
+     * still live, the caller must add it again and then free the old location, and must free nothing else in between.
      */
     long nextToMove() {
         if (victim == 0) {
@@ -232,7 +240,7 @@ final class Slabs {
         int emptiest = 0;
         for (int slab = 1; slab < numbers; slab++) {
             boolean hasGaps = slab != open && live[slab] < used[slab];
-            // By the share that is left, for slabs differ in length.
+            // Compare the live fractions, because slabs differ in length.
             if (hasGaps && (emptiest == 0 || (long) live[slab] * used[emptiest] < (long) live[emptiest] * used[slab])) {
                 emptiest = slab;
             }
@@ -240,12 +248,12 @@ final class Slabs {
         return emptiest;
     }
 
-    /** Bytes that all records and gaps take, without the room for records to come. */
+    /** Returns the bytes of all records and gaps, not counting space that was never allocated. */
     long used() {
         return usedInAll + largeInAll;
     }
 
-    /** The part of {@link #used} that large records take, which never leave the heap. */
+    /** The part of {@link #used} that belongs to large records, which never leave the heap. */
     long usedByLarge() {
         return largeInAll;
     }
@@ -255,12 +263,15 @@ final class Slabs {
         return used() - usedOffHeap;
     }
 
-    /** Bytes of heap that all records may need: small ones leave gaps, and need none as far as there is room off the heap. */
+    /**
+     * Returns the heap that all records may need, including gaps. Small records need none as far as they fit off the
+     * heap.
+     */
     long claimed() {
         return Math.max(0, claimedBySmall() - offHeapCapacity()) + largeInAll;
     }
 
-    /** Bytes that small records may need, on the heap or off it, with as many gaps as there may be. */
+    /** Returns the bytes that small records may need, on or off the heap, with the maximum of gaps. */
     long claimedBySmall() {
         return liveInAll / (memory.gapPart() - 1) * memory.gapPart();
     }

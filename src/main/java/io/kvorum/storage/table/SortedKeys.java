@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Puts keys that come in ascending order into blocks. */
+/** A builder that packs keys, given in ascending order, into {@link KeyBlock}s. */
 final class SortedKeys {
-    /** Leaves room, so that not each of them is split by the first key that is added. */
+    /** Leaves free space in each block, so that the first insertion does not split it. */
     private static final int FULL = KeyBlock.MAX / 4 * 3;
 
     private final List<KeyBlock> blocks = new ArrayList<>();
@@ -14,7 +14,7 @@ final class SortedKeys {
     private byte[] last;
     private long memory;
 
-    /** Takes a key that is greater than the one before. */
+    /** Adds a key, which must be greater than the previous key. */
     void add(byte[] key) {
         int shared = open.end() == 0 ? 0 : Arrays.mismatch(last, key);
         open.entry(shared, key.length - shared);
@@ -32,12 +32,12 @@ final class SortedKeys {
         open.clear();
     }
 
-    /** Bytes of heap that the blocks take which are full. */
+    /** Returns the bytes of heap that the finished blocks use. */
     long memory() {
         return memory;
     }
 
-    /** All blocks; no key comes after that. */
+    /** Finishes and returns all blocks. No key may be added afterward. */
     List<KeyBlock> blocks() {
         if (open.end() > 0) {
             close();

@@ -11,26 +11,27 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The durable state: every key's record. Used by one thread at a time, except where a method says otherwise.
+ * A node's committed state, which maps each key to its record. Used by one thread at a time, unless a method says
+ * otherwise.
  *
- * <p>All reads are synchronous, so nothing comes between a read and the write that depends on it. Callers that must not wait for a
- * disk use the {@link #prefetcher} first.
+ * <p>All reads are synchronous, so nothing can happen between a read and the write that depends on it. Callers that
+ * must not wait for the disk use the {@link #prefetcher} first.
  */
 public interface Store {
 
-    /** The record, null when the key was never heard of. */
+    /** Returns the key's record, or null if it has none. */
     Record get(String key);
 
-    /** The record where it lies, null when the key was never heard of; valid until the next change. */
+    /** Returns a view of the key's record that is valid until the next change, or null if the key has none. */
     StoredRecord find(String key);
 
-    /** Replaces what is held of the record's key. */
+    /** Stores the record, replacing any record of the same key. */
     void put(Record record);
 
     /** Puts the records of one group commit, in their order. */
     void putAll(List<Record> records);
 
-    /** Joins a record into what is held: replaying it a second time changes nothing. */
+    /** Merges a record into the stored one. This is idempotent, so a record can safely be replayed. */
     default void merge(Record record, ConflictPolicy policy) {
         Record held = get(record.key());
         if (held == null) {
@@ -45,71 +46,74 @@ public interface Store {
         }
     }
 
-    /** Removes the key's record if this is its digest; says whether it did. */
+    /** Removes the key's record if it has this digest, and returns whether it did. */
     boolean remove(String key, RecordDigest digest);
 
-    /** Notes all changes from now on in this journal. */
+    /** Records all later changes in this journal. */
     void keepJournal(Journal next);
 
-    /** The {@link io.kvorum.storage.journal.Fingerprint} of the key as it is shown at this time. */
+    /** Returns the {@link io.kvorum.storage.journal.Fingerprint} of the key as clients see it at this time. */
     long fingerprint(String key, long nowMillis);
 
-    /** For each of the ring's sections, the XOR of its records' hashes. Null while they are computed: each call does a part. */
+    /**
+     * Returns, for each section of the ring, the XOR of its records' hashes. Returns null while they are still being
+     * computed; each call does part of that work.
+     */
     long[] digests();
 
     /**
-     * Lists keys that hold a value, in the order of their bytes in UTF-8.
+     * Lists keys that hold a value, sorted by their UTF-8 bytes.
      *
-     * @param prefix what they begin with
-     * @param directoryOrNull shows only the first key of each subdirectory, and none of the subdirectory that the cursor lies in
-     * @param afterOrNull only keys behind this one, which need not be there
-     * @param maxKeys at most so many, at least 1
-     * @param maxBytes what the keys may take together; the first comes anyway
-     * @param nowMillis values that have ended by then are left out
-     * @return to be asked until it yields the page: each time that it yields null, it has done another part of the work for it
+     * @param prefix the prefix of the keys to list
+     * @param directoryOrNull if given, only the first key of each subdirectory is listed, and none of the cursor's
+     *     subdirectory
+     * @param afterOrNull the cursor: only later keys are listed. It need not be an existing key
+     * @param maxKeys the maximum number of keys, at least 1
+     * @param maxBytes the maximum total length of the keys; the first key is listed regardless
+     * @param nowMillis values that have expired by this time are omitted
+     * @return a supplier to call until it returns the page. Each call that returns null has done part of the work
      */
     Supplier<KeyPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis);
 
     /**
-     * Shows some of the records of a kind that time has made removable; they may be read until the next change.
+     * Visits some of the records that are due for one kind of cleanup. They can be read until the next change.
      *
-     * @param cursor null at first, and then what the call before returned
-     * @param untilMillis those that were so by then, in milliseconds since 1970
-     * @param wanted the keys to show
-     * @param action says whether there is room for more; a few may come anyway
-     * @return where to go on; null when that was all
+     * @param cursor null in the first call, and then the result of the previous call
+     * @param untilMillis selects the records that are due by this time, in epoch milliseconds
+     * @param wanted selects the keys to visit
+     * @param action returns whether it accepts more records; a few more may follow regardless
+     * @return the cursor for the next call, or null at the end
      */
     String expired(
             Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action);
 
     /**
-     * Counts the records with these distinct prefixes from now on, and no others. Returns their counters in the same order. That of a new
-     * prefix is incomplete until {@link #countSlice} has passed all its records.
+     * Sets the distinct prefixes whose records are counted, and returns their counters in the same order. The counter
+     * of a new prefix is incomplete until {@link #countSlice} has passed all its records.
      */
     List<PrefixCounter> countPrefixes(List<String> prefixes);
 
-    /** Counts some records for the incomplete counters; says whether any is left. */
+    /** Counts some records for the incomplete counters, and returns whether work remains. */
     boolean countSlice();
 
-    /** Begins a walk over the records of a selection. */
+    /** Starts a scan of the selected records. */
     Walk walk(Selection selection);
 
-    /** Brings into memory what later calls will read. */
+    /** Returns the prefetcher, which loads into memory what later calls will read. */
     Prefetcher prefetcher();
 
-    /** Keys that hold a value. Callable from any thread. */
+    /** Returns the number of keys that hold a value. Callable from any thread. */
     int liveKeys();
 
-    /** All keys, those with nothing but a tombstone included. */
+    /** Returns the number of keys, including those that have only a tombstone. */
     int size();
 
-    /** Length of all records' lines. */
+    /** Returns the total length of the records when encoded as lines. */
     long bytes();
 
-    /** Length of the lines of all records removed so far. */
+    /** Returns the total line length of all records removed so far. */
     long removedBytes();
 
-    /** What the records take of the memory. */
     RecordMemory recordMemory();
 }

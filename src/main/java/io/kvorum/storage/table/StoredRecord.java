@@ -5,34 +5,35 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
 
 /**
- * One record where it lies: to look at its key costs little, however large its value is. Used on the store's thread, and only
- * until the store is written to again: another record may take its place then. All methods but {@link #key} throw {@link
- * IllegalStateException} afterwards.
+ * A view of a record inside a store, whose key is cheap to read however large the value is. It is valid on the store's
+ * thread until the next write, which may reuse the record's memory. After that, all methods except {@link #key} may
+ * throw {@link IllegalStateException}.
  */
 public interface StoredRecord {
-    /** Its key. */
     String key();
 
-    /** Its line, without a newline; made with every call. */
+    /** Returns the record's line, without a newline. It may be encoded anew on every call. */
     byte[] line();
 
     /** Length of the line in bytes. */
     int length();
 
-    /** Whether any sibling holds a value that has not ended at this time, in milliseconds since 1970. */
+    /** Whether any sibling holds a value that has not expired at this time, in epoch milliseconds. */
     boolean hasValueAt(long millis);
 
-    /** The highest timestamp among its siblings. */
+    /** Returns the highest timestamp of the siblings. */
     HybridTimestamp timestamp();
 
-    /** Whether the key has a promise. */
+    /** Whether the key has a Paxos promise. */
     default boolean isReserved() {
         return record().versioned().isReserved();
     }
 
-    /** What tells it from any other record of its key; made with every call. */
+    /**
+     * Returns a digest that distinguishes this record from any other of its key. It may be computed anew on every call.
+     */
     RecordDigest digest();
 
-    /** The record itself; made with every call. */
+    /** Returns the whole record. It may be decoded anew on every call. */
     Record record();
 }

@@ -1,7 +1,8 @@
 /**
- * All records in memory: a hash table whose entries are places in slabs, records packed into them, and an index of
- * their keys for those who list them. Nothing here knows a file.
+ * The {@code Store} interface and its in-memory implementation. {@code MemoryStore} packs records into slabs, finds
+ * them through a hash table of slab locations, and keeps a sorted key index for listings. Nothing in this package
+ * touches files.
  *
- * <p>Used on the store's thread, but for what says otherwise.
+ * <p>Everything runs on the store's thread, unless its documentation says otherwise.
  */
 package io.kvorum.storage.table;
