@@ -38,11 +38,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A store that keeps its records in a {@link Table}, as {@link Rows} describes. Hashes and digests come from the same {@link Packer}
- * as in memory, so nodes of both engines can compare their records.
+ * The store of the disk engine, which keeps its records in a {@link Table} in the layout of {@link Rows}. It computes
+ * hashes and digests with the same {@link Packer} as the memory engine, so nodes with different engines can compare
+ * their records.
  */
 public final class DiskStore implements Store {
-    /** Requests wait for a slice of the upgrade, which takes a few milliseconds. */
+    /** Keeps a slice of the index upgrade to a few milliseconds, because requests wait for it. */
     private static final int UPGRADED_ROWS_AT_ONCE = 1_024;
 
     private final long number;
@@ -57,7 +58,7 @@ public final class DiskStore implements Store {
 
     /** The value of {@link Rows#UPGRADE}. */
     private byte[] upgradeCursor;
-    /** Null until somebody follows keys. */
+    /** Null until a client watches keys. */
     private Journal journal;
 
     private interface TableCall<T> {
@@ -73,21 +74,21 @@ public final class DiskStore implements Store {
     }
 
     /**
-     * A store in an empty table.
+     * Creates a store in an empty table.
      *
-     * @param number of the table
+     * @param number the table's number
      * @param actor see {@link #actorCounter}
-     * @param readers prefetch, in any order
+     * @param readers runs prefetches, in any order
      */
     public static DiskStore create(long number, Table table, String actor, Background readers) {
         return new DiskStore(number, table, new Summary(actor), readers);
     }
 
     /**
-     * The same in a table that has had a checkpoint.
+     * Opens a store in a table that has had a checkpoint. The other parameters are those of {@link #create}.
      *
-     * @param firstSegment of the last checkpoint
-     * @throws DamagedTableException when the table is older than that
+     * @param firstSegment the first log segment after the last checkpoint
+     * @throws DamagedTableException if the table is older than that checkpoint
      */
     public static DiskStore open(long number, Table table, String actor, Background readers, long firstSegment)
             throws IOException {
@@ -107,7 +108,10 @@ public final class DiskStore implements Store {
         return store;
     }
 
-    /** Sets who hears that the table failed, and says what the failing call throws. Until then that is an {@link UncheckedIOException}. */
+    /**
+     * Sets the handler of table failures, which returns the exception for the failing call to throw. The default is an
+     * {@link UncheckedIOException}.
+     */
     public void onFailure(Function<IOException, RuntimeException> handler) {
         failed = handler;
     }
@@ -160,13 +164,21 @@ public final class DiskStore implements Store {
         records.forEach(record -> cache.put(record.key(), record.line()));
     }
 
-    /** {@link #merge} for each, while the readers fetch the former records: one cold read after the other would take minutes. */
+    /**
+     * Calls {@link #merge} for each record while the readers prefetch the old records. Sequential cold reads would take
+     * minutes.
+     */
     public void mergeAll(List<Record> records, ConflictPolicy policy) {
         prefetcher.readAhead(records.stream().map(Record::key).distinct().toList());
         records.forEach(record -> merge(record, policy));
     }
 
-    /** @throws KvorumException DISK_FULL while the table {@link #isFull}: each removal would take memory */
+    /**
+     * Removes the key's record if it has this digest.
+     *
+     * @throws KvorumException DISK_FULL while the store {@link #isFull}, because each removal would then use more
+     *     memory
+     */
     @Override
     public boolean remove(String key, RecordDigest digest) {
         StoredRecord held = find(key);
@@ -193,7 +205,10 @@ public final class DiskStore implements Store {
         }
     }
 
-    /** A tombstone is news even where there was no value: another replica may hold the one that it deletes. */
+    /**
+     * Whether watchers must hear of a change. A tombstone counts even if there was no value here, because another
+     * replica may hold the value that it deletes.
+     */
     private boolean isNews(Record before, Record after) {
         return after == null
                 ? Summary.hasValue(before)
@@ -334,32 +349,34 @@ public final class DiskStore implements Store {
         return RecordMemory.NONE;
     }
 
-    /** The number of its table. */
+    /** Returns the table's number. */
     public long number() {
         return number;
     }
 
-    /** Its table, with the rows that wait for room. */
+    /** Returns the table, including the rows that wait in memory for disk space. */
     public Table table() {
         return table;
     }
 
-    /** The highest timestamp that it ever held. */
+    /** Returns the highest timestamp that the store has ever held. */
     public HybridTimestamp maxTimestamp() {
         return summary.maxTimestamp();
     }
 
-    /** The highest counter of its actor in any record that was put while it had that actor. */
+    /** Returns the highest counter of the store's actor in any record that was put since the store got that actor. */
     public long actorCounter() {
         return summary.counter();
     }
 
-    /** Whether committed records wait in memory because the table had no room for them. */
+    /** Whether committed records are waiting in memory because the table refused them. */
     public boolean isFull() {
         return table.hasRefusedRows();
     }
 
-    /** Throws a {@link KvorumException} DISK_FULL or OVERLOADED, with the remedy, while it {@link #isFull} */
+    /**
+     * Throws a {@link KvorumException} that names the remedy, DISK_FULL or OVERLOADED, if the store {@link #isFull}.
+     */
     public void requireRoom() {
         if (isFull()) {
             IOException cause = table.lastRefusal();
@@ -369,12 +386,18 @@ public final class DiskStore implements Store {
         }
     }
 
-    /** Makes the first write, so that no request has to wait for it, or is acknowledged by a node whose table has no room. */
+    /**
+     * Makes the table's first write, so that no request has to wait for it, and a node whose table is full acknowledges
+     * none.
+     */
     public void beginWriting() throws IOException {
         table.apply(summary.rows());
     }
 
-    /** Begins to upgrade the indexes, and defers compactions, if the directory's level keeps out older versions. It must be durable. */
+    /**
+     * Starts the index upgrade and defers compactions, if the data directory's level locks out older versions. The
+     * level must already be durable.
+     */
     public void useLevel(int level) throws IOException {
         if (upgradeCursor == null && level >= Level.RETRYABLE_WRITES.number()) {
             table.deferCompactions();
@@ -387,7 +410,7 @@ public final class DiskStore implements Store {
         return IndexFormat.of(upgradeCursor) == IndexFormat.UPGRADING;
     }
 
-    /** Prepares {@link #upgradeSlice}. */
+    /** Prefetches for {@link #upgradeSlice}. */
     public void prefetchUpgrade(Runnable then) {
         byte[] from = upgradeCursor;
         prefetcher.run(() -> new Slice(table).selected(Selection.ALL, from, Slice.Lines.IGNORED), then);
@@ -410,26 +433,29 @@ public final class DiskStore implements Store {
         table.apply(batch);
     }
 
-    /** How far {@link #bytes} is below its peak since the last full compaction. A restart does not forget it. */
+    /**
+     * Returns how far {@link #bytes} is below its peak since the last full compaction. The figure survives restarts.
+     */
     public long shrunkBytes() {
         return summary.shrunkBytes();
     }
 
-    /** Notes the end of a full compaction that began at these {@link #shrunkBytes}. */
+    /** Records the end of a full compaction, given the value of {@link #shrunkBytes} at its start. */
     public void markCompacted(long shrunkBefore) throws IOException {
         summary.markCompacted(shrunkBefore);
         table.apply(summary.rows());
     }
 
-    /** Offers the waiting records to the table again; says whether it has them all now. */
+    /** Tries again to write the refused records to the table, and returns whether none is left. */
     public boolean retry() throws IOException {
         return table.retry();
     }
 
     /**
-     * Notes that the table holds everything before this segment of the log. A flush that begins after this call makes that durable.
+     * Records that the table holds everything before this log segment. A flush that starts after this call makes the
+     * mark durable.
      *
-     * @throws DiskFullException when it does not hold everything
+     * @throws DiskFullException if the table still refuses some records
      */
     public void markCheckpoint(long firstSegment) throws IOException {
         summary.markCheckpoint(firstSegment);

@@ -5,16 +5,19 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 
-/** Which index rows a table has. Version 0.4.0 would not keep the second format up to date, so that needs level 6. */
+/**
+ * The format of a table's index rows. Version 0.4.0 would not keep the second format up to date, so that format needs
+ * level 6.
+ */
 enum IndexFormat {
     /** Live rows are empty. Values with a TTL are indexed among the tombstones, and by their expiry only if the key is reserved. */
     FIRST,
-    /** Records are written in the second format, but may still have rows of the first. */
+    /** Writes use the second format, but records may still have index rows in the first. */
     UPGRADING,
-    /** As {@link Rows} describes. */
+    /** The format that {@link Rows} describes. */
     SECOND;
 
-    /** @param cursorOrNull the value of {@link Rows#UPGRADE} */
+    /** Returns the format that this value of the {@link Rows#UPGRADE} row indicates. */
     static IndexFormat of(byte[] cursorOrNull) {
         if (cursorOrNull == null) {
             return FIRST;
@@ -22,7 +25,7 @@ enum IndexFormat {
         return cursorOrNull.length == 0 ? SECOND : UPGRADING;
     }
 
-    /** The time under which a record is indexed when it is written. */
+    /** Returns the time under which a write in this format indexes the record. */
     long indexedMillis(Expired kind, Versioned state) {
         long due = kind.dueMillis(state);
         if (this != FIRST) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 
-/** Reads one page of {@link io.kvorum.storage.table.Store#list}. The page is short when its {@link Slice} is full. On any thread. */
+/**
+ * Reads one page for {@link io.kvorum.storage.table.Store#list}. The page is cut short if its {@link Slice} fills up.
+ * Usable on any thread.
+ */
 final class Listing {
     private final Directory directory;
     private final int maxKeys;
@@ -23,12 +26,16 @@ final class Listing {
     private final List<ListedKey> found = new ArrayList<>();
     private long keyBytes;
     private boolean isFull;
-    /** The last key that was looked at. */
+    /** The last key that was examined. */
     private String upTo;
-    /** The end of a subdirectory that has just shown a key; else null. */
+    /** The end of the subdirectory from which a key was just listed, or null. */
     private byte[] skipTo;
 
-    /** @param hashOfDots for keys whose live row is of the first {@link IndexFormat} */
+    /**
+     * Creates the reader of one page.
+     *
+     * @param hashOfDots needed for keys whose live row is in the first {@link IndexFormat}, which lacks the hash
+     */
     Listing(Directory directoryOrNull, int maxKeys, long maxBytes, long nowMillis, ToLongFunction<Record> hashOfDots) {
         this.hashOfDots = hashOfDots;
         this.directory = directoryOrNull;
@@ -50,7 +57,7 @@ final class Listing {
             skipTo = null;
             byte[] next = slice.rows(from, to, (row, value) -> visit(slice, row, value));
             if (next != null && !isFull) {
-                // The slice may have ended among deletion markers, far behind the last record.
+                // The slice may have ended among deletion markers, far past the last record.
                 upTo = Rows.keyOf(Arrays.copyOf(next, next.length - 1));
             }
             from = skipTo != null ? skipTo : next;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The value of a live row, which has all that a list shows of a key: the hash of its dots, then the timestamp, length, expiry and
- * content type of each value. The type follows its length, which is -1 without one.
+ * The codec for the value of a live row, the index row that holds everything a listing shows of a key. It has the hash
+ * of the key's dots, then the timestamp, length, expiry and content type of each value. The content type is
+ * length-prefixed, with -1 for none.
  */
 final class LiveRow {
     private static final int VALUE_HEAD = 2 * Long.BYTES + 2 * Integer.BYTES;
@@ -39,7 +40,7 @@ final class LiveRow {
         return row.toByteArray();
     }
 
-    /** Leaves out the values that have expired, which may be all. */
+    /** Decodes a row and omits the expired values, which may be all of them. */
     static ListedKey decode(String key, byte[] row, long nowMillis) {
         ByteBuffer in = ByteBuffer.wrap(row);
         long hashOfDots = in.getLong();

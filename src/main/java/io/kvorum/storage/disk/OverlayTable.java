@@ -10,8 +10,9 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * A table that takes batches without disk space or descriptors too: the log has acknowledged them, so reads must show them. They stay in memory until a
- * {@link #retry} succeeds. The owner bounds them by refusing new writes, and must not rely on a flush meanwhile.
+ * A table wrapper that accepts batches even when disk space or file descriptors have run out. The log has already
+ * acknowledged these writes, so reads must see them. Refused rows stay in memory until a {@link #retry} succeeds.
+ * Meanwhile the owner must bound them by refusing new writes, and must not rely on a flush.
  */
 final class OverlayTable implements Table {
     private final Table table;
@@ -23,7 +24,7 @@ final class OverlayTable implements Table {
         this.table = table;
     }
 
-    /** Why rows were last refused; null if none ever was. */
+    /** Returns why rows were last refused, or null if none ever were. */
     IOException lastRefusal() {
         return lastRefusal;
     }
@@ -57,7 +58,7 @@ final class OverlayTable implements Table {
         return table.scan(rest, to, rows);
     }
 
-    /** Once a batch was refused, later ones wait behind it for {@link #retry}. */
+    /** Applies a batch. Once a batch has been refused, later batches queue behind it until {@link #retry} succeeds. */
     @Override
     public void apply(List<Row> batch) throws IOException {
         if (hasRefusedRows() || !tryApply(batch)) {
@@ -65,7 +66,7 @@ final class OverlayTable implements Table {
         }
     }
 
-    /** Offers the refused rows again, as one batch; says whether none is left. */
+    /** Tries again to apply the refused rows, as one batch, and returns whether none is left. */
     boolean retry() throws IOException {
         if (hasRefusedRows() && tryApply(List.copyOf(refused.values()))) {
             refused.clear();

@@ -6,19 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The lines of the records that were used last. Even from its own cache, RocksDB takes nearly half as long for a read as the rest of
- * a GET takes, and a write needs the former record three times. Every change of a record passes through here. Used on the store's thread.
+ * An LRU cache of record lines in front of the table. Even from its own cache, a RocksDB read takes nearly half as long
+ * as the rest of a GET, and a write needs the old record three times. Every change to a record passes through this
+ * cache. Used on the store's thread.
  */
 final class RecordCache {
-    /** The objects of an entry, without their texts. */
+    /** The object overhead of an entry, without its key and line. */
     private static final int ENTRY_BYTES = 104;
 
     private static final byte[] NO_RECORD = {};
 
     private final long maxBytes;
-    /** In the order of use. */
+    /** In access order. */
     private final Map<String, byte[]> lines = new LinkedHashMap<>(16, 0.75f, true);
-    /** The latest read of each key that another thread is making, unless the key has changed since it began. */
+    /**
+     * For each key, the latest read in progress on another thread. A change to the key removes the entry, which
+     * invalidates the read.
+     */
     private final Map<String, Object> reads = new HashMap<>();
 
     private long bytes;
@@ -27,18 +31,18 @@ final class RecordCache {
         this.maxBytes = maxBytes;
     }
 
-    /** Whether {@link #get} knows the answer. Counts as a use. */
+    /** Whether the key's line, or its absence, is cached. Counts as an access. */
     boolean contains(String key) {
         return lines.get(key) != null;
     }
 
-    /** Of a key that it {@link #contains}; null if that has no record. */
+    /** Returns the line of a key that the cache {@link #contains}, or null if the key has no record. */
     byte[] get(String key) {
         byte[] line = lines.get(key);
         return line == NO_RECORD ? null : line;
     }
 
-    /** Takes the present state of a key. */
+    /** Caches the current state of a key. */
     void put(String key, byte[] lineOrNull) {
         reads.remove(key);
         byte[] line = lineOrNull == null ? NO_RECORD : lineOrNull;
@@ -52,12 +56,16 @@ final class RecordCache {
         }
     }
 
-    /** @param read stands for a read that another thread is about to make, by its identity */
+    /**
+     * Registers a read that another thread is about to make.
+     *
+     * @param read a token that is compared by identity
+     */
     void beginRead(String key, Object read) {
         reads.put(key, read);
     }
 
-    /** Says whether the result of that read is still the present state of the key. */
+    /** Ends a registered read, and returns whether its result is still the key's current state. */
     boolean endRead(String key, Object read) {
         return reads.remove(key, read);
     }

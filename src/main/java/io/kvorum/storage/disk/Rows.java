@@ -17,19 +17,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The rows of a table. They are part of the data directory's format. Numbers are big-endian, and keys are UTF-8.
+ * The row layout of a table, which is part of the data directory's format. Numbers are big-endian, and keys are UTF-8.
+ * Each line gives a row's key and then its value:
  *
  * <pre>
  * r key                   the record's line
- * h ring position, key    the hash of its dots
- * e kind, time, key       nothing; the kinds are those of {@link Expired}
- * l key                   a {@link LiveRow} if the key has a value, so lists read no records
- * p key                   nothing; the key has a promise
+ * h ring position, key    the hash of the record's dots
+ * e kind, time, key       empty; the kinds are those of {@link Expired}
+ * l key                   a {@link LiveRow} if the key has a value, so listings read no records
+ * p key                   empty; the key has a Paxos promise
  * m                       the {@link Summary}
  * c                       {@link DiskStore#shrunkBytes}
  * q                       the {@link TableCounters}, if there are quotas
- * s                       where the {@link Scrub} goes on
- * u                       where the upgrade of the {@link IndexFormat} goes on; empty once it is complete
+ * s                       the cursor of the {@link Scrub}
+ * u                       the cursor of the {@link IndexFormat} upgrade; empty once it is complete
  * </pre>
  */
 final class Rows {
@@ -66,7 +67,7 @@ final class Rows {
         return join(position(KeyHash.hash(key)), key);
     }
 
-    /** Where the hashes of a section begin; for {@link Sections#COUNT}, where all hashes end. */
+    /** Returns the start of a section's hash rows. For {@link Sections#COUNT}, this is the end of all hash rows. */
     static byte[] section(int section) {
         return position(section * Sections.WIDTH);
     }
@@ -75,7 +76,10 @@ final class Rows {
         return Integer.toUnsignedLong(ByteBuffer.wrap(hashRow).getInt(1));
     }
 
-    /** Where the hashes of a position on the ring begin; for {@link KeyHash#POSITIONS}, where all hashes end. */
+    /**
+     * Returns the start of a ring position's hash rows. For {@link KeyHash#POSITIONS}, this is the end of all hash
+     * rows.
+     */
     static byte[] position(long position) {
         return position == KeyHash.POSITIONS
                 ? new byte[] {'h' + 1}
@@ -96,7 +100,10 @@ final class Rows {
         };
     }
 
-    /** Where the rows of a kind begin that have this time. The flipped sign makes negative times sort first. */
+    /**
+     * Returns the start of the expiry rows with this kind and time. Flipping the sign bit makes negative times sort
+     * first.
+     */
     static byte[] time(byte kind, long millis) {
         return ByteBuffer.allocate(TIME_HEAD)
                 .put((byte) 'e')
@@ -105,7 +112,7 @@ final class Rows {
                 .array();
     }
 
-    /** Where the rows end that continue this prefix with text: UTF-8 never has the byte 0xFF. */
+    /** Returns the upper bound of the rows that continue this prefix with text. UTF-8 never contains the byte 0xFF. */
     static byte[] end(byte[] prefix) {
         byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
         end[prefix.length] = (byte) 0xFF;
@@ -131,7 +138,7 @@ final class Rows {
         return new String(row, head, row.length - head, StandardCharsets.UTF_8);
     }
 
-    /** Adds the rows that turn one state of a key into another; null stands for no record. */
+    /** Adds to the batch the rows that replace one record of a key with another. Null means no record. */
     static void change(
             IndexFormat format, String key, Record before, Record after, long hashOfDots, List<Table.Row> batch) {
         batch.add(new Table.Row(record(key), after == null ? null : after.line()));
@@ -143,7 +150,10 @@ final class Rows {
         changeIndexes(format, key, before, after, hashOfDots, batch);
     }
 
-    /** The same for the rows that depend on the format. While upgrading, it is not known which of them exist. */
+    /**
+     * The part of {@link #change} that depends on the index format. During an upgrade the old rows may be in either
+     * format.
+     */
     static void changeIndexes(
             IndexFormat format, String key, Record before, Record after, long hashOfDots, List<Table.Row> batch) {
         List<byte[]> old = indexRows(format, before);
@@ -191,7 +201,7 @@ final class Rows {
         }
     }
 
-    /** The record in the row of this key. */
+    /** Decodes a record row, and checks that it belongs to this key. */
     static Record decode(String key, byte[] line) throws DamagedTableException {
         try {
             Record record = RecordCodec.decodeAgain(line);

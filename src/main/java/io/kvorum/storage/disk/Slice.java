@@ -12,23 +12,26 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.function.Predicate;
 
-/** One bounded piece of a scan. It only reads the table, so a reader thread can rehearse what the store's thread is going to read. */
+/**
+ * One bounded piece of a table scan. It only reads, so a reader thread can run the same slice first to warm the cache
+ * for the store's thread.
+ */
 final class Slice {
     static final int MAX_ROWS = Walk.SLICE_LOOKED_AT;
     static final int MAX_BYTES = 1 << 20;
-    /** A seek may read a block of the disk, which holds about so many rows. */
+    /** The cost of a seek, in rows. A seek may read a disk block, which holds about this many rows. */
     private static final int ROWS_PER_SEEK = 16;
 
     private final Table table;
     private int rows;
     private long bytes;
 
-    /** Sees the lines of records. */
+    /** A visitor of record lines. */
     interface Lines {
-        /** For a prefetch. */
+        /** Ignores all lines, for a prefetch. */
         Lines IGNORED = (key, line) -> true;
 
-        /** Returns whether it wants more. */
+        /** Returns whether the scan should continue. */
         boolean visit(String key, byte[] line) throws IOException;
     }
 
@@ -40,7 +43,7 @@ final class Slice {
         return rows < MAX_ROWS && bytes < MAX_BYTES;
     }
 
-    /** As {@link Table#scan}, but it also stops when the slice is full. */
+    /** Like {@link Table#scan}, but also stops when the slice is full. */
     byte[] rows(byte[] from, byte[] to, Table.RowVisitor visitor) throws IOException {
         rows += ROWS_PER_SEEK;
         return table.scan(from, to, new Table.RowVisitor() {
@@ -59,7 +62,7 @@ final class Slice {
         });
     }
 
-    /** Shows the wanted records among these rows, or those that these index rows name. */
+    /** Visits the wanted records in a range of record rows, or the records to which a range of index rows refers. */
     byte[] records(byte[] from, byte[] to, Predicate<String> wanted, Lines lines) throws IOException {
         return rows(from, to, showing(wanted, lines));
     }
@@ -71,19 +74,25 @@ final class Slice {
         };
     }
 
-    /** During a prefetch the record may just have been removed. That ends the prefetch early, and does no other harm. */
+    /**
+     * Reads the record to which an index row refers. During a prefetch the record may just have been removed. The
+     * exception then ends the prefetch early, which is harmless.
+     */
     byte[] lookUp(byte[] indexRow, String key) throws IOException {
         byte[] line = table.get(Rows.record(key));
         if (line == null) {
             throw new DamagedTableException("an index refers to a missing record", null);
         }
-        // Live keys come in the order of the records, so their lookups share blocks.
+        // Live rows are in the same order as record rows, so their lookups share blocks.
         rows += indexRow[0] == Rows.LIVE[0] ? 0 : ROWS_PER_SEEK;
         bytes += line.length;
         return line;
     }
 
-    /** Shows candidates for a selection, by the index that fits it. The cursor is null at first, and the result at the end. */
+    /**
+     * Visits the candidates for a selection, using the best index. Takes null to start, and returns the next cursor, or
+     * null at the end.
+     */
     byte[] selected(Selection selection, byte[] cursor, Lines lines) throws IOException {
         byte[] from = Rows.RECORDS;
         byte[] to = Rows.end(Rows.RECORDS);
@@ -99,7 +108,7 @@ final class Slice {
         return records(cursor == null ? from : cursor, to, selection.keys(), lines);
     }
 
-    /** Shows the hashes in these ranges; the cursor is as in {@link #selected}. */
+    /** Visits the hash rows in these ranges. The cursor works as in {@link #selected}. */
     byte[] hashes(KeyRanges ranges, byte[] cursor, Walk.Hashes hashes) throws IOException {
         return inRanges(ranges, cursor, (row, hash) -> {
             hashes.visit(Rows.positionOf(row), ByteBuffer.wrap(hash).getLong());

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a start must know of all records without reading them. Each batch writes it anew. Changed on the store's thread. */
+/**
+ * The totals of a table's records, which startup needs without reading the records. Every batch rewrites the summary
+ * row. Changed on the store's thread.
+ */
 final class Summary {
     private static final byte FORMAT = 1;
     private static final int HEAD = 1 + 6 * Long.BYTES;
@@ -28,7 +31,7 @@ final class Summary {
     private long checkpoint;
     private long counter;
 
-    /** @param actor whose highest counter is kept */
+    /** Creates an empty summary that tracks the highest counter of this actor. */
     Summary(String actor) {
         this.actor = actor;
         this.actorBytes = actor.getBytes(StandardCharsets.UTF_8);
@@ -55,7 +58,7 @@ final class Summary {
         return summary;
     }
 
-    /** The rows for the next batch, which must be applied. */
+    /** Returns the rows to add to the next batch. The caller must apply them, because they now count as written. */
     List<Table.Row> rows() {
         Table.Row row = row();
         List<Table.Row> rows = new ArrayList<>(3);
@@ -85,7 +88,7 @@ final class Summary {
                         .array());
     }
 
-    /** Null stands for no record. */
+    /** Accounts for a change to a record. Null means no record. */
     void changing(Record before, Record after) {
         liveKeys.addAndGet((hasValue(after) ? 1 : 0) - (hasValue(before) ? 1 : 0));
         long growth = (after == null ? 0L : after.line().length) - (before == null ? 0 : before.line().length);

@@ -11,28 +11,32 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Reads all records out of a table, slice by slice. A scan cannot pass a damaged block. So the records behind one are looked up
- * singly, by the keys in the hash rows, which lie in other blocks.
+ * Copies all records out of a possibly damaged table, slice by slice. A scan cannot get past a damaged block, so the
+ * records after it are looked up one by one. Their keys come from the hash rows, which are in other blocks.
  */
 public final class TableCopy {
     private final Table table;
     private final Consumer<Record> sink;
     private final Consumer<String> damage;
-    /** The records before this row have been read by the scan. */
+    /** The scan has read all records before this row. */
     private byte[] scanned = Rows.RECORDS;
-    /** The next section whose records are looked up; -1 while the scan works. */
+    /** The next section whose records are looked up one by one, or -1 while the scan still works. */
     private int section = -1;
 
     private boolean lostKeys;
 
-    /** @param damage is told what cannot be read, and may throw to end the copy */
+    /**
+     * Prepares a copy.
+     *
+     * @param damage receives a description of anything unreadable, and may throw to end the copy
+     */
     public TableCopy(Table table, Consumer<Record> sink, Consumer<String> damage) {
         this.table = table;
         this.sink = sink;
         this.damage = damage;
     }
 
-    /** Reads a slice; true when it was the last. */
+    /** Reads a slice, and returns whether it was the last. */
     public boolean step() throws IOException {
         if (section >= 0) {
             lookUpSection();

@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The {@link PrefixCounter}s of a {@link DiskStore}. Each scans the records of its prefix once, and follows changes behind its cursor. They
- * are saved in the same batch as the records, so a restart needs no scan. Used on the store's thread.
+ * The {@link PrefixCounter}s of a {@link DiskStore}. Each counter scans the records of its prefix once, and tracks
+ * changes to the records that it has already counted. The counters are saved in the same batch as the records, so a
+ * restart needs no scan. Used on the store's thread.
  *
- * <p>The row begins with a copy of the {@link Summary}. A release without quotas changes the summary and leaves the row alone, so a copy
- * that differs shows that the counters are stale.
+ * <p>Their row starts with a copy of the {@link Summary}. A release without quotas updates the summary but not this
+ * row, so a copy that differs shows that the counters are stale.
  */
 final class TableCounters {
     private List<Scan> scans = List.of();
@@ -28,7 +29,7 @@ final class TableCounters {
         private final String prefix;
         private final byte[] firstRow;
         private final PrefixCounter counter = new PrefixCounter();
-        /** The rows before this one are counted; empty once all are. */
+        /** The rows before the cursor have been counted. Empty once the scan is complete. */
         private byte[] cursor;
 
         Scan(String prefix) {
@@ -66,7 +67,7 @@ final class TableCounters {
         return bytes;
     }
 
-    /** Adds their row to a batch that writes this summary, and that must be applied. */
+    /** Adds the counters' row to a batch that writes this summary. The caller must apply the batch. */
     void addRow(byte[] summary, List<Table.Row> batch) {
         if (!scans.isEmpty() || isRowStored) {
             isRowStored = !scans.isEmpty();
@@ -96,7 +97,7 @@ final class TableCounters {
         return scans.stream().map(scan -> scan.counter).toList();
     }
 
-    /** Null stands for no record. */
+    /** Accounts for a change to a record. Null means no record. */
     void changing(String key, Record before, Record after) {
         for (int i = 0; i < scans.size(); i++) {
             Scan scan = scans.get(i);
@@ -130,7 +131,7 @@ final class TableCounters {
         return nextScan().isPresent();
     }
 
-    /** The reads of the next slice, for another thread. */
+    /** Returns the next slice's reads as a task, which another thread runs to prefetch them. */
     Background.Work<?> nextReads(Table table) {
         Scan scan = nextScan().orElse(null);
         if (scan == null) {

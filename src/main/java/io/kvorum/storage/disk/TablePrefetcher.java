@@ -12,14 +12,21 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Has reader threads make the reads that a {@link DiskStore} is about to make. */
+/**
+ * The prefetcher of a {@link DiskStore}, which runs the store's upcoming reads on reader threads to warm the caches.
+ */
 final class TablePrefetcher implements Prefetcher {
-    /** The keys of a large batch are spread over several readers, but leave half of them to other requests. */
+    /**
+     * The keys of a large batch are spread over this many readers, which leaves half of the readers for other requests.
+     */
     private static final int MAX_READERS = 8;
 
     private static final int KEYS_PER_READ_AHEAD = 32;
     private static final int MAX_RETURNED_BYTES = 256 << 10;
-    /** A miss of the table's cache adds an eighth to a cold read. After so many in a row, only one key in so many tries it. */
+    /**
+     * Missing the table's cache adds an eighth to the cost of a cold read. After this many misses in a row, only one
+     * key in this many tries that cache.
+     */
     private static final int KEYS_PER_TRY = 8;
 
     private final Table table;
@@ -96,7 +103,10 @@ final class TablePrefetcher implements Prefetcher {
         readers.run(() -> read(keys, MAX_RETURNED_BYTES), take, failure -> take.accept(List.of()));
     }
 
-    /** Reads all these keys, and returns the lines of the first that fit into so many bytes; null for a key without one. */
+    /**
+     * Reads all these keys, but returns only the leading lines that fit in {@code maxBytes}. A key without a record
+     * gives null.
+     */
     private List<byte[]> read(List<String> keys, long maxBytes) throws IOException {
         List<byte[]> found = new ArrayList<>(keys.size());
         long bytes = 0;
@@ -110,7 +120,10 @@ final class TablePrefetcher implements Prefetcher {
         return found;
     }
 
-    /** Has all readers warm the table's cache in this order, for a caller that does not wait for them. Callable from any thread. */
+    /**
+     * Makes all readers warm the table's cache with these keys in order, without waiting for them. Callable from any
+     * thread.
+     */
     void readAhead(List<String> keys) {
         for (int from = KEYS_PER_READ_AHEAD; from < keys.size(); from += KEYS_PER_READ_AHEAD) {
             List<String> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ_AHEAD));
