@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Records that go to disk in one group commit, and who waits for them. */
+/** The records of one group commit, and the callbacks that wait for it. */
 public final class Batch {
     private final long firstSequence;
     private final List<Record> records = new ArrayList<>();
@@ -23,11 +23,7 @@ public final class Batch {
                 && (records.isEmpty() || bytes + record.line().length + 1 <= settings.batchBytes());
     }
 
-    /**
-     * Adds a record to the batch.
-     *
-     * @param heapBytes what the record takes of the heap
-     */
+    /** Adds a record that uses {@code heapBytes} of heap. */
     void add(Record record, long heapBytes) {
         records.add(record);
         memory += heapBytes;
@@ -54,12 +50,12 @@ public final class Batch {
         return waiters;
     }
 
-    /** Length of the record lines. */
+    /** Returns the total length of the record lines, including their newlines. */
     long bytes() {
         return bytes;
     }
 
-    /** What the records take of the heap. */
+    /** Returns the bytes of heap that the records use. */
     long memory() {
         return memory;
     }

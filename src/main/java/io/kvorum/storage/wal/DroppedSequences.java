@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Which sequences came to nothing, so that somebody who asks late is not told that they are durable. Bounded: of
- * sequences before the oldest range it still knows, it answers that it cannot tell.
+ * The sequence numbers of appends that failed, kept so that a caller who asks later is not told that they are durable.
+ * The history is bounded: for a sequence number older than the history, the outcome is reported as unknown.
  */
 final class DroppedSequences {
     private static final int MAX_RANGES = 1000;
@@ -17,7 +17,7 @@ final class DroppedSequences {
 
     private record Range(long first, long last, RuntimeException why) {}
 
-    /** Notes a range, later than all noted before. */
+    /** Adds a failed range, which must come after all earlier ranges. */
     void add(long first, long last, RuntimeException why) {
         ranges.addLast(new Range(first, last, why));
         if (ranges.size() > MAX_RANGES) {
@@ -25,7 +25,7 @@ final class DroppedSequences {
         }
     }
 
-    /** Why the sequence came to nothing, null when it did not. */
+    /** Returns why the append with this sequence number failed, or null if it did not fail. */
     RuntimeException why(long sequence) {
         if (sequence <= forgottenUpTo) {
             return new KvorumException(

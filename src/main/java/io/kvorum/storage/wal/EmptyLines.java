@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The space behind the log's last batch. */
+/** Preallocates space after the log's last batch, by filling it with newlines. */
 final class EmptyLines {
     private static final byte[] PIECE = piece(64 * 1024);
     private static final long PAUSE_NANOS = 1_000_000_000;
@@ -26,16 +26,20 @@ final class EmptyLines {
         return lines;
     }
 
-    /** Not for a second after the disk had no room for any: the log works without, and each try costs it an fsync. */
+    /**
+     * Returns false for a second after preallocation hit a full disk. The log works without it, and each attempt costs
+     * an fsync.
+     */
     boolean mayTry() {
         return clock.nanoTime() - nextTry >= 0;
     }
 
     /**
-     * Makes the file longer; nothing of that is on disk yet. A disk without room for all of it is left with none. Background only.
+     * Extends the file, without an fsync. If the disk fills up, the whole extension is removed again. Background thread
+     * only.
      *
-     * @param from length of the file
-     * @return its length afterwards
+     * @param from the file's current length
+     * @return the file's new length
      */
     long write(DiskFile file, long from, long to) throws IOException {
         long end = from;

@@ -9,13 +9,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A record that is whole within a damaged line: when the end of a line is what was hit, its neighbours still read well.
+ * An intact record inside a damaged line. If the damage hit a newline, the records on either side of it are still
+ * readable.
  *
- * @param start where it begins in the line
- * @param end where it ends, exclusive
+ * @param start the record's offset in the line
+ * @param end the offset at which the record ends, exclusive
  */
 record IntactRecord(int start, int end, Record record) {
-    /** All of them in a line, in their order. */
+    /** Returns all intact records of a line, in order. */
     static List<IntactRecord> in(byte[] line) {
         List<IntactRecord> found = new ArrayList<>();
         int start = WalFormat.recordStart(line, 0);

@@ -6,12 +6,12 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * Reads lines and where they stand, in memory bounded by the longest line. What is longer than the limit, or lacks its
- * newline because the file ends, is reported as such and never as a line.
+ * A reader of lines and their file offsets, whose memory use is bounded by the longest line. A line that exceeds the
+ * limit, or that the end of the file cuts off before its newline, is reported as not {@link #whole()}.
  */
 public final class LineReader implements AutoCloseable {
     private static final int CHUNK = 64 * 1024;
-    /** Enough for most files that are not large. */
+    /** A small first buffer, which is enough for most small files. */
     private static final int FIRST_CHUNK = 4 * 1024;
 
     private static final byte[] NONE = new byte[0];
@@ -25,7 +25,7 @@ public final class LineReader implements AutoCloseable {
     private byte[] partial = new byte[256];
     private int partialLength;
 
-    /** What the line lies in, and where: the chunk, or what was put together of several. */
+    /** The array that holds the current line: {@code chunk}, or {@code partial} if the line spans several chunks. */
     private byte[] bytes = NONE;
 
     private int from;
@@ -98,7 +98,7 @@ public final class LineReader implements AutoCloseable {
         partialLength = needed;
     }
 
-    /** The line without its newline, a fresh array; what is there of it when it is not whole. */
+    /** Returns a copy of the line without its newline. For a line that is not whole, returns as much as was kept. */
     public byte[] line() {
         return Arrays.copyOfRange(bytes, from, to);
     }
@@ -108,7 +108,9 @@ public final class LineReader implements AutoCloseable {
         return to - from;
     }
 
-    /** Where {@link #line} lies between {@link #from} and {@link #to}, until the next one is read. */
+    /**
+     * Returns the array that holds the line between {@link #from} and {@link #to}. Valid until the next line is read.
+     */
     public byte[] bytes() {
         return bytes;
     }
@@ -126,12 +128,12 @@ public final class LineReader implements AutoCloseable {
         return whole;
     }
 
-    /** Where the line begins, bytes from the start of the file. */
+    /** Returns the file offset of the line. */
     public long offset() {
         return offset;
     }
 
-    /** Where the next line begins. */
+    /** Returns the file offset of the next line. */
     public long end() {
         return end;
     }

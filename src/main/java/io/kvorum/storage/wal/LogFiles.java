@@ -3,13 +3,13 @@ package io.kvorum.storage.wal;
 import io.kvorum.port.Disk;
 import java.io.IOException;
 
-/** The log as the disk sees it. */
+/** Measures the disk usage of the write-ahead log. */
 public final class LogFiles {
     private LogFiles() {}
 
     /**
-     * Bytes that the log takes on the disk, with the space of batches to come. Blocks. A segment that goes meanwhile may count or
-     * not.
+     * Returns the total size of the segments, including preallocated space. Blocks. A segment that is deleted meanwhile
+     * may or may not count.
      */
     public static long bytes(Disk disk) throws IOException {
         long bytes = 0;

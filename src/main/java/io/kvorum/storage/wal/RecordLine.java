@@ -6,15 +6,15 @@ import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 
 /**
- * A record as it is read back from a file: mostly a plain line that is looked at where it lies, because making objects of
- * millions of records takes longer than all else that a recovery does. Says something until the next line is read; used by
- * one thread.
+ * A reusable holder for a record read from a file. Most lines take the fast path and are parsed in place, because
+ * creating objects for millions of records would take longer than the rest of recovery. The content is valid until the
+ * next line is read. Not thread-safe.
  */
 public final class RecordLine {
     private final FastLine plain = new FastLine();
     private Record record;
 
-    /** A record that is an object already. */
+    /** Wraps a record that is already decoded. */
     static RecordLine of(Record record) {
         RecordLine line = new RecordLine();
         line.record = record;
@@ -22,7 +22,7 @@ public final class RecordLine {
     }
 
     /**
-     * Reads the line that the reader is at.
+     * Parses the reader's current line.
      *
      * @throws MalformedRecordException see {@link RecordCodec#decode}
      */
@@ -31,7 +31,7 @@ public final class RecordLine {
     }
 
     /**
-     * Only checks the line that the reader is at, which this node has just written; see {@link FastLine#skim}.
+     * Only verifies the reader's current line, which this node has just written; see {@link FastLine#skim}.
      *
      * @throws MalformedRecordException see {@link RecordCodec#decode}
      */
@@ -41,7 +41,7 @@ public final class RecordLine {
         }
     }
 
-    /** The parts of the line, null when only {@link #record} can tell. */
+    /** Returns the line as the fast path parsed it, or null if the caller must use {@link #record}. */
     public FastLine plainOrNull() {
         return record == null ? plain : null;
     }

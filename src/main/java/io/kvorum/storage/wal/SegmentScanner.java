@@ -10,11 +10,12 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads one segment in pieces, hands on its good records, and finds out what any damage means: a tear, when nothing in
- * the file was written after the damaged batch had its fsync, else corruption. Background only.
+ * An incremental reader of one log segment, which passes on the intact records and classifies any damage. Damage is a
+ * torn write if nothing in the file was written after the damaged batch's fsync. Otherwise it is corruption. Background
+ * thread only.
  *
- * <p>Up to the first damage it hands on every record; after it none, but reads on for proof. In a salvage it hands
- * on every good record of the file.
+ * <p>The scanner passes on every record up to the first damage. After that it reads on only to look for proof of
+ * corruption. During a salvage it passes on every intact record of the file.
  */
 public final class SegmentScanner implements AutoCloseable {
     private final String name;
@@ -30,13 +31,13 @@ public final class SegmentScanner implements AutoCloseable {
     private long firstCommit;
     private long lastCommit;
     private Damage damage;
-    /** The batch that the damage is in; what is valid and later proves that it was on disk. */
+    /** The number of the damaged batch. Valid later data can prove that this batch had been synced. */
     private long damagedCommit;
 
     private boolean damagedCommitSeen;
 
     private long goodEnd;
-    /** Where the empty lines begin that stand before the next line, -1 without any. */
+    /** The offset of the run of empty lines before the next line, or -1 if there is none. */
     private long emptyFrom = -1;
 
     private long batchStart;
@@ -49,7 +50,7 @@ public final class SegmentScanner implements AutoCloseable {
     /**
      * Opens the segment.
      *
-     * @param expectedCommit the number that its first batch should have, 0 when that is not known
+     * @param expectedCommit the expected number of the segment's first batch, or 0 if unknown
      */
     public SegmentScanner(
             Disk disk,
@@ -69,7 +70,7 @@ public final class SegmentScanner implements AutoCloseable {
         this.lines = new LineReader(disk.read(name), WalFormat.MAX_LINE);
     }
 
-    /** Reads about so many bytes; true when there is nothing more to read. */
+    /** Reads about {@code budgetBytes}, and returns true at the end of the file. */
     public boolean step(long budgetBytes) throws IOException {
         long stop = lines.end() + budgetBytes;
         while (lines.end() < stop) {
@@ -94,7 +95,10 @@ public final class SegmentScanner implements AutoCloseable {
         }
     }
 
-    /** Lines follow each other, so a block of the disk is missing that was written over the empty ones. */
+    /**
+     * Checks for a hole. Lines are written without gaps, so data after empty lines means that a disk block written over
+     * them was lost.
+     */
     private void afterEmptyLines() {
         if (emptyFrom >= 0 && damage == null) {
             damaged(emptyFrom, "data is missing up to byte " + lines.offset());
@@ -228,7 +232,7 @@ public final class SegmentScanner implements AutoCloseable {
         skips.place(damage.toString());
     }
 
-    /** Counts all damage as corruption, because of this proof from outside the file. */
+    /** Classifies any damage as corruption, given proof from outside the file. */
     public void prove(String proof) {
         if (damage != null) {
             corrupt(proof);
@@ -243,27 +247,27 @@ public final class SegmentScanner implements AutoCloseable {
         return segment;
     }
 
-    /** The first damage, null when all is well. */
+    /** Returns the first damage, or null if there is none. */
     public Damage damage() {
         return damage;
     }
 
-    /** Whether there is a segment at all: a crash right after its creation leaves less than its header. */
+    /** Whether the segment has a valid header. A crash right after its creation leaves less than that. */
     public boolean headerRead() {
         return headerRead;
     }
 
-    /** Whose forms its lines may have. */
+    /** Returns the format level from the header. */
     public int level() {
         return level;
     }
 
-    /** The number of its first batch. */
+    /** Returns the number of the segment's first batch. */
     public long firstCommit() {
         return firstCommit;
     }
 
-    /** The last good commit; the one before the segment when it has none. */
+    /** Returns the last intact commit, or the last commit before the segment if the segment has none. */
     public long lastCommit() {
         return lastCommit;
     }
@@ -272,17 +276,25 @@ public final class SegmentScanner implements AutoCloseable {
         return lastCommit >= firstCommit;
     }
 
-    /** Where the good part ends: after the last commit, or the last good record that leads a torn batch. */
+    /**
+     * Returns the offset at which the intact part ends: after the last commit, or after the leading intact records of a
+     * torn batch.
+     */
     public long goodEnd() {
         return goodEnd;
     }
 
-    /** Where the part begins that was perhaps never fsynced; the start of the file when that is the first batch. */
+    /**
+     * Returns the offset from which the data may never have been fsynced. This is 0 if that includes the first batch.
+     */
     long unprovenStart() {
         return syncedCommit < firstCommit ? 0 : unprovenStart;
     }
 
-    /** The commit line that makes the leading records of a torn batch a whole one; null when there are none. */
+    /**
+     * Returns a commit line that makes a complete batch of a torn batch's leading records, or null if there are no such
+     * records.
+     */
     WalFormat.Commit closingCommit() {
         if (batchRecords == 0) {
             return null;

@@ -17,25 +17,30 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Writes the log's files. Background only, but for what says otherwise; by one piece of work at a time.
+ * The writer of the log's segment files. It runs one task at a time, on the background thread unless a method says
+ * otherwise.
  *
- * <p>A {@link DiskFullException} means that nothing changed: what was written of the batch is cut off again, and the cut
- * is on disk. So does a {@link NotOpenedException}: there is no next segment, and batches go on into the present one. Every
- * other exception means that the state of the disk is unknown, and then nothing is tried any more: what waits behind it on the
- * background must not take the next fsync for a proof.
+ * <p>A {@link DiskFullException} means that nothing changed: the partly written batch was truncated, and the truncation
+ * was synced. A {@link NotOpenedException} also means that nothing changed: the next segment could not be opened, and
+ * batches continue in the current one. Any other exception leaves the state of the disk unknown. All later calls then
+ * fail, because tasks already queued on the background thread must not take the next successful fsync as proof of
+ * durability.
  *
- * <p>The file is longer than what was written: empty lines follow, and the next batches are written over them. An fsync
- * that need not make a longer file durable as well costs little more than half. Readers skip the empty lines. While the loop
- * writes over them, the background makes more of them.
+ * <p>The file is preallocated with empty lines, which later batches overwrite and readers skip. An fsync that does not
+ * also have to persist a new file length costs little more than half as much. While the event loop overwrites this
+ * space, the background thread preallocates more.
  */
 public final class SegmentWriter {
-    /** Behind a larger batch no space is made: to write so many bytes twice costs more than to make the file longer. */
+    /**
+     * No space is preallocated after a larger batch, because writing that many bytes twice costs more than extending
+     * the file.
+     */
     private static final int LARGE_BYTES = 64 * 1024;
 
-    /** About so many recent batches count in {@link #averageBytes}. */
+    /** The approximate number of recent batches in the moving average {@link #averageBytes}. */
     private static final int AVERAGED_BATCHES = 16;
 
-    /** A commit line is shorter. */
+    /** An upper bound on the length of a commit line. */
     private static final int COMMIT_LINE_BYTES = 160;
 
     private final Disk disk;
@@ -43,18 +48,21 @@ public final class SegmentWriter {
     private final StorageSettings settings;
     private final EmptyLines emptyLines;
 
-    /** Whose forms the lines may have, from the next segment on. */
+    /** The format level for the headers of new segments. */
     private int level;
 
     private DiskFile file;
     private long segment;
     private long offset;
-    /** Where the empty lines end that are on disk. Read on the loop while {@link #makeSpace} moves it on. */
+    /** The end of the preallocated space on disk. The event loop reads it while {@link #makeSpace} advances it. */
     private volatile long fileEnd;
-    /** The length at which the next segment begins. */
+    /** The file length at which the writer switches to the next segment. */
     private long fullAt;
 
-    /** A bulk load has a small batch now and then. Space made behind it would be overwritten by large ones. */
+    /**
+     * The average batch size. It keeps an occasional small batch in a bulk load from preallocating space that large
+     * batches would overwrite.
+     */
     private long averageBytes;
 
     private long lastCommit;
@@ -62,19 +70,19 @@ public final class SegmentWriter {
     private boolean hasBatches;
     private volatile Throwable broken;
 
-    /** Work on the files. */
+    /** An operation on the log's files. */
     private interface Work<T> {
         T run() throws IOException;
     }
 
     /**
-     * What a batch's writing came to.
+     * The result of writing a batch.
      *
-     * @param bytes length of the batch
-     * @param fsyncNanos how long the fsync took, 0 without one
-     * @param synced whether the batch is on disk
-     * @param usableBytes room left on the disk, {@link Long#MAX_VALUE} when that is not known, {@link #NOT_SAMPLED} when the
-     *     batch took none
+     * @param bytes the length of the batch
+     * @param fsyncNanos the duration of the fsync, or 0 if there was none
+     * @param synced whether the batch is durable
+     * @param usableBytes the free disk space, {@link Long#MAX_VALUE} if unknown, or {@link #NOT_SAMPLED} if the batch
+     *     used only preallocated space
      */
     public record Landed(long bytes, long fsyncNanos, boolean synced, long usableBytes) {
         public static final long NOT_SAMPLED = -1;
@@ -92,9 +100,9 @@ public final class SegmentWriter {
     }
 
     /**
-     * Begins with a new segment.
+     * Creates a writer that starts a new segment.
      *
-     * @param level of the directory
+     * @param level the data directory's format level
      */
     public static SegmentWriter create(
             Disk disk, Clock clock, StorageSettings settings, int level, long segment, long lastCommit)
@@ -105,10 +113,10 @@ public final class SegmentWriter {
     }
 
     /**
-     * Goes on in a segment of which everything is on disk.
+     * Creates a writer that continues a segment whose content is all durable.
      *
-     * @param level of the directory; segments that follow say it
-     * @param end where its last line ends; what follows are empty lines
+     * @param level the data directory's format level, for the headers of later segments
+     * @param end the offset after the segment's last line; only empty lines follow
      */
     static SegmentWriter resume(
             Disk disk,
@@ -144,16 +152,16 @@ public final class SegmentWriter {
         }
     }
 
-    /** Writes one batch as the next commit, and has it on disk when the policy says so. */
+    /** Writes one batch as the next commit, and syncs it if the fsync policy requires. */
     Landed append(List<byte[]> lines) throws IOException {
         return unlessBroken(() -> write(lines));
     }
 
     /**
-     * Whether {@link #overwrite} takes a batch now: one that fits in the space made before needs no other thread.
-     * On the owner's loop, while no other work of the log is under way.
+     * Whether {@link #overwrite} can take a batch now. A batch that fits in the preallocated space needs no other
+     * thread. Called on the owner's event loop, while no other log task is in progress.
      *
-     * @param bytes of its lines
+     * @param bytes the length of the batch's record lines
      */
     boolean canOverwrite(long bytes) {
         long most = bytes + COMMIT_LINE_BYTES;
@@ -165,11 +173,13 @@ public final class SegmentWriter {
     }
 
     /**
-     * Begins to write one batch as the next commit over space that was made before, and to have it on disk. On the owner's
-     * loop, only after {@link #canOverwrite}; no other work of the log may begin before one of the three is called there.
+     * Starts to write and sync one batch as the next commit, over preallocated space. Called on the owner's event loop,
+     * and only if {@link #canOverwrite} allows it. No other log task may start until one of the three callbacks has run
+     * on that loop.
      *
-     * @param refused the batch is not on disk, though a part of it may be; {@link #append} writes all of it
-     * @param failed the state of the disk is unknown
+     * @param refused called if the batch is not durable, though part of it may be on disk; {@link #append} then writes
+     *     all of it
+     * @param failed called if the state of the disk is unknown
      */
     void overwrite(List<byte[]> lines, Consumer<Landed> landed, Runnable refused, Consumer<Throwable> failed) {
         byte[] batch = WalFormat.batch(lines, lastCommit + 1, syncedCommit, true);
@@ -197,18 +207,19 @@ public final class SegmentWriter {
     }
 
     /**
-     * Whether {@link #makeSpace} should have more for the batches to come, before one finds too little. On the owner's loop, when a
-     * batch is about to {@link #overwrite} what there is.
+     * Whether {@link #makeSpace} should run now, before a batch runs out of preallocated space. Called on the owner's
+     * event loop, just before {@link #overwrite}.
      */
     boolean isSpaceShort() {
         return fileEnd - offset < settings.spaceBytes() / 2 && fileEnd < fullAt && emptyLines.mayTry();
     }
 
     /**
-     * Makes more space and has it on disk, while the loop goes on to {@link #overwrite} what there is. A disk without room for it
-     * has none of it in the end, also after a crash: behind a later segment nothing but empty lines is allowed.
+     * Preallocates and syncs more space, while the event loop continues to {@link #overwrite} the existing space. On a
+     * full disk none of the new space remains, even after a crash: once a later segment exists, only empty lines may
+     * follow the last batch.
      *
-     * @return room left on the disk
+     * @return the free disk space
      */
     long makeSpace() throws IOException {
         return unlessBroken(() -> {
@@ -250,8 +261,8 @@ public final class SegmentWriter {
     }
 
     /**
-     * In the same fsync as the batch that needed it, and never beyond the length at which a new segment begins. A disk without
-     * room for it has taken the batch all the same.
+     * Preallocates space after a batch that extended the file, up to the segment's size limit. The batch's fsync covers
+     * this space too. If the space does not fit on the disk, the batch still succeeds.
      */
     private void makeSpaceAfter(byte[] batch) throws IOException {
         long end = offset + batch.length;
@@ -275,19 +286,22 @@ public final class SegmentWriter {
         try {
             return disk.usableBytes();
         } catch (IOException e) {
-            // Only a guard that refuses early; a write on a full disk is handled when it fails.
+            // The figure only serves to refuse writes early. A write to a full disk is still handled when it fails.
             return Long.MAX_VALUE;
         }
     }
 
-    /** The writers of the batch will hear that it was not applied, so no crash may bring any of it back. */
+    /**
+     * Durably removes a partly written batch. Its clients will be told that it was not applied, so no crash may bring
+     * any of it back.
+     */
     private void cutBack() throws IOException {
         file.truncate(offset);
         fileEnd = offset;
         forceToDisk();
     }
 
-    /** Ends the file where its last batch ends, and has it on disk. */
+    /** Truncates the file after its last batch, and syncs it. */
     public void finish() throws IOException {
         unlessBroken(() -> {
             cutSpace();
@@ -297,7 +311,7 @@ public final class SegmentWriter {
         });
     }
 
-    /** Has all batches so far on disk. */
+    /** Makes all batches written so far durable. */
     void sync() throws IOException {
         unlessBroken(() -> {
             syncBatches();
@@ -316,7 +330,7 @@ public final class SegmentWriter {
         try {
             file.sync();
         } catch (IOException e) {
-            // Also when the cause is a full disk: the batch was written, and how much of it stays is unknown.
+            // Fatal even if the cause is a full disk: the batch was written, and how much of it persists is unknown.
             throw fsyncFailed(e);
         }
     }
@@ -326,15 +340,18 @@ public final class SegmentWriter {
     }
 
     /**
-     * Goes on in a new segment, unless the present one is still without batches.
+     * Switches to a new segment, unless the current one has no batches yet.
      *
-     * @return the segment that the next batch goes to
+     * @return the segment for the next batch
      */
     public long rotate() throws IOException {
         return unlessBroken(this::beginNext);
     }
 
-    /** Without a file for the next segment this one becomes longer, until there may be one. */
+    /**
+     * Switches segments. If the next file cannot be opened, the current segment grows by another segment's length
+     * before the next attempt.
+     */
     private void beginNextOrGoOn() throws IOException {
         try {
             beginNext();
@@ -352,7 +369,7 @@ public final class SegmentWriter {
 
     private void beginAnother() throws IOException {
         cutSpace();
-        // The existence of the next segment proves that this one is on disk.
+        // Sync first, because recovery takes the existence of the next segment as proof that this one is durable.
         syncBatches();
         DiskFile full = file;
         begin(segment + 1);
@@ -360,9 +377,10 @@ public final class SegmentWriter {
     }
 
     /**
-     * Goes on in a new segment whose header says this level, for no line may have forms that the header does not say.
+     * Switches to a new segment with this format level, because no line may use a newer format than its segment's
+     * header declares.
      *
-     * @return that segment
+     * @return the new segment's number
      */
     long raise(int to) throws IOException {
         return unlessBroken(() -> {
@@ -405,7 +423,7 @@ public final class SegmentWriter {
         Durable.syncDirectory(disk);
     }
 
-    /** Whose forms the lines may have; until the log begins to work. */
+    /** Returns the format level. Call this only before the log starts to write. */
     public int level() {
         return level;
     }
@@ -415,7 +433,7 @@ public final class SegmentWriter {
         return lastCommit;
     }
 
-    /** Closes the file; {@link #finish} first, unless it failed. */
+    /** Closes the file. Call {@link #finish} first, unless the writer has failed. */
     public void close() throws IOException {
         file.close();
     }

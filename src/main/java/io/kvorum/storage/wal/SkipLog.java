@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How damage is taken: a salvage goes past it and notes here what it could not read, the first hundred places; everybody else
- * notes nothing, and what is corrupt for sure ends the start.
+ * The policy for damaged data during recovery, and the record of what was skipped. A salvage skips damage and notes the
+ * first hundred unreadable regions. A normal start notes nothing, and fails on proven corruption.
  */
 public final class SkipLog {
     private static final int MAX_NOTES = 100;
@@ -30,7 +30,7 @@ public final class SkipLog {
     }
 
     /**
-     * Notes damage that the reader wants to skip.
+     * Checks that the reader may skip this damage.
      *
      * @throws StorageException the refusal to start, unless this is a salvage
      */
@@ -40,7 +40,7 @@ public final class SkipLog {
         }
     }
 
-    /** A line that cannot be read as it stands: hands on the records that are whole in it, and notes what is between. */
+    /** Salvages an unreadable line: passes on the intact records in it, and notes the regions between them. */
     public void line(String file, LineReader lines, Consumer<RecordLine> sink) {
         if (!salvaging) {
             return;
@@ -71,7 +71,7 @@ public final class SkipLog {
         }
     }
 
-    /** Anything else that is missing or damaged. */
+    /** Notes a missing or damaged region, if this is a salvage. */
     public void place(String description) {
         if (!salvaging) {
             return;
@@ -82,7 +82,7 @@ public final class SkipLog {
         }
     }
 
-    /** The key in what is left of a record line, as it is written there; null when it is not readable. */
+    /** Returns the key from the remains of a record line, still JSON-escaped, or null if it is unreadable. */
     private static String keyOf(byte[] line, int from) {
         String start =
                 new String(line, from, Math.min(line.length - from, KEY.length() + MAX_KEY), StandardCharsets.UTF_8);

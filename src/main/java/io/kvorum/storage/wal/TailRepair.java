@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the end of the log trustworthy before anything is built on it. Background only.
+ * Repairs the end of the log at startup, before anything is appended to it. Background thread only.
  *
- * <p>After an fsync that failed, the cache may show a last batch that the disk never got, with its pages marked clean: a
- * new fsync would report success and do nothing. So the bytes that were read are written over themselves and fsynced.
- * Every step leaves the log readable as before when the power fails.
+ * <p>After a failed fsync, the page cache may hold a last batch that never reached the disk, in pages that are marked
+ * clean. A new fsync would then report success without writing anything. The repair therefore rewrites the bytes that
+ * were read, and fsyncs them. If the power fails at any step, the log remains as readable as before.
  */
 public final class TailRepair {
     private static final int CHUNK = 256 * 1024;
@@ -29,7 +29,11 @@ public final class TailRepair {
     private final int level;
     private final List<String> notices = new ArrayList<>();
 
-    /** @param level of the directory */
+    /**
+     * Prepares a repair.
+     *
+     * @param level the data directory's format level
+     */
     public TailRepair(Disk disk, Clock clock, StorageSettings settings, int level) {
         this.disk = disk;
         this.clock = clock;
@@ -37,7 +41,7 @@ public final class TailRepair {
         this.level = level;
     }
 
-    /** Begins a log. */
+    /** Starts a new log. */
     public SegmentWriter create(long segment, long lastCommit) throws IOException {
         return SegmentWriter.create(disk, clock, settings, level, segment, lastCommit);
     }
@@ -45,9 +49,9 @@ public final class TailRepair {
     /**
      * Repairs the last segment.
      *
-     * @param lastCommit the last whole batch in the log
-     * @param proven whether a clean shutdown proves that everything is on disk
-     * @return goes on after it
+     * @param lastCommit the last complete batch in the log
+     * @param proven whether a clean shutdown proves that everything is durable
+     * @return a writer that continues the log
      */
     public SegmentWriter repair(SegmentScanner last, long lastCommit, boolean proven) throws IOException {
         if (!last.headerRead()) {
@@ -91,7 +95,7 @@ public final class TailRepair {
 
     private void cut(DiskFile file, SegmentScanner last) throws IOException {
         if (last.damage() == null) {
-            // Nobody knows how much of the empty lines behind the last batch the disk ever got.
+            // Drop the preallocated empty lines, because it is unknown how many of them reached the disk.
             file.truncate(last.goodEnd());
             return;
         }
@@ -106,7 +110,7 @@ public final class TailRepair {
                         ? "No acknowledged writes were lost, unless the disk corrupted the file"
                         : "Acknowledged writes may have been lost, because wal.fsync is not \"always\""));
         file.truncate(last.goodEnd());
-        // Before anything is written behind the cut: a crash must not bring the cut part back behind new bytes.
+        // Sync before writing past the cut, so that a crash cannot bring the truncated part back after new bytes.
         Durable.sync(file, last.name());
     }
 
@@ -125,7 +129,7 @@ public final class TailRepair {
         }
     }
 
-    /** What an operator should know. */
+    /** Returns messages for the operator about what was repaired. */
     public List<String> notices() {
         return notices;
     }

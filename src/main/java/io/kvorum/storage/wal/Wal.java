@@ -19,9 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Group commit. While one batch is written and fsynced, by the background or by the kernel on the loop's behalf, appends
- * collect in the next; when it landed, the next flies. Batch n+1 is never written before the fsync of batch n returned:
- * recovery depends on it.
+ * The write-ahead log, with group commit. One batch at a time is in flight: it is written and fsynced by the background
+ * thread, or asynchronously by the kernel for the event loop. Appends collect in the next batch, which starts when the
+ * previous one has landed (completed). Recovery depends on this order: batch n+1 is never written before the fsync of
+ * batch n has returned.
  */
 public final class Wal {
     private final Background background;
@@ -35,10 +36,12 @@ public final class Wal {
     private final DroppedSequences dropped = new DroppedSequences();
     private final List<Runnable> whenIdle = new ArrayList<>();
     private Batch flying;
-    /** The kernel writes a batch, also when nobody waits for it any more because the log failed meanwhile. */
+    /**
+     * True while the kernel is writing a batch, even if the log has failed meanwhile and nothing waits for that batch.
+     */
     private boolean overwriting;
 
-    /** The background makes space for batches to come. */
+    /** True while the background thread is preallocating space. */
     private boolean makingSpace;
 
     private boolean flushDue;
@@ -50,17 +53,17 @@ public final class Wal {
     private long nextSequence = 1;
     private volatile long settledSequence;
     private long pendingBytes;
-    /** Read by other threads, which take it into account. */
+    /** Atomic because other threads read it to account for memory. */
     private final AtomicLong pendingMemory = new AtomicLong();
 
     private long lastCommit;
 
-    /** What the log tells the store. */
+    /** The log's callbacks to the storage engine. */
     public interface Owner {
-        /** The batch is durable: its records are the state now. */
+        /** The batch is durable, so its records become the current state. */
         void committed(Batch batch, SegmentWriter.Landed landed);
 
-        /** The disk was full: everything appended and not committed is gone as if it had never been. */
+        /** The disk was full, so all uncommitted appends were discarded without a trace. */
         void dropped(DiskFullException cause);
 
         /** The disk cannot be trusted any more. */
@@ -70,10 +73,14 @@ public final class Wal {
         void callbackFailed(RuntimeException cause);
     }
 
-    /** A switch to a new segment; yields its number. */
+    /** A requested switch to a new segment, which yields the segment's number. */
     private record Rotation(Background.Work<Long> switching, LongConsumer done, Consumer<Throwable> failed) {}
 
-    /** @param room hears how much is left on the disk whenever space for batches to come took some: later it may be wrong */
+    /**
+     * Creates a log on a writer.
+     *
+     * @param room receives the free disk space right after each preallocation, because a later report could be stale
+     */
     public Wal(
             Background background,
             Scheduler scheduler,
@@ -92,9 +99,10 @@ public final class Wal {
     }
 
     /**
-     * Adds a record to the batch that is being collected; {@link #flushSoon} sends it off.
+     * Adds a record to the batch that is being collected, and returns its sequence number. {@link #flushSoon} starts
+     * the write.
      *
-     * @param heapBytes what it takes of the heap
+     * @param heapBytes the bytes of heap that the record uses
      */
     public long append(Record record, long heapBytes) {
         Invariant.check(!failed, "a log that works", "an append after a failure");
@@ -109,7 +117,10 @@ public final class Wal {
         return nextSequence++;
     }
 
-    /** Calls back with null when the sequence is durable, or with why it is not; at once when that is known. */
+    /**
+     * Calls back with null once the append is durable, or with the cause of its failure. Calls back immediately if the
+     * outcome is known.
+     */
     public void whenDurable(long sequence, Consumer<Throwable> done) {
         Invariant.check(
                 sequence < nextSequence, "an earlier sequence number", () -> sequence + " before " + nextSequence);
@@ -130,7 +141,7 @@ public final class Wal {
         throw new IllegalStateException("Pending sequence number " + sequence + " is not in any batch");
     }
 
-    /** Sends what was appended to disk, together with what else is appended in this moment. */
+    /** Schedules a flush, which also includes whatever else is appended before it runs. */
     public void flushSoon() {
         if (flying == null && !flushDue) {
             flushDue = true;
@@ -141,7 +152,7 @@ public final class Wal {
         }
     }
 
-    /** Sends the next batch to disk unless one is on its way. */
+    /** Starts the next rotation or batch, unless one is in flight. */
     private void flush() {
         if (flying != null || rotating || failed) {
             return;
@@ -171,7 +182,7 @@ public final class Wal {
                 write(batch);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Nothing would ever land, and all later writes would wait for it.
+            // Otherwise the batch would never complete, and all later writes would wait for it.
             overwriting = false;
             fail(e);
         }
@@ -191,7 +202,10 @@ public final class Wal {
                 cause -> overwritten(() -> fail(cause)));
     }
 
-    /** Before a batch finds too little and has to wait for it. What else the background does for the log comes after it. */
+    /**
+     * Preallocates space before a batch runs out of it and has to wait. The log's later background tasks queue behind
+     * this.
+     */
     private void makeSpaceInTime() {
         if (!makingSpace && writer.isSpaceShort()) {
             makingSpace = true;
@@ -205,7 +219,7 @@ public final class Wal {
         }
     }
 
-    /** The kernel is done with a batch. What follows is of no use when the log failed meanwhile. */
+    /** Continues after the kernel has finished with a batch. Skips {@code next} if the log has failed meanwhile. */
     private void overwritten(Runnable next) {
         overwriting = false;
         if (failed) {
@@ -222,7 +236,7 @@ public final class Wal {
         try {
             owner.committed(batch, landed);
         } catch (RuntimeException | OutOfMemoryError e) {
-            // The log has the batch, the map only a part of it, and a snapshot of that would lose the rest.
+            // The log has the whole batch but the store has only part of it, so a snapshot would lose the rest.
             fail(e);
             return;
         }
@@ -234,7 +248,7 @@ public final class Wal {
         if (!landed.synced() && settings.fsync() == FsyncPolicy.INTERVAL) {
             armSync();
         }
-        // The disk goes on with the next batch while the waiters of this one are served.
+        // Start the next batch first, so that the disk works while this batch's callbacks run.
         flush();
         settle(batch, null);
         runIdleTasks();
@@ -248,7 +262,10 @@ public final class Wal {
         }
     }
 
-    /** Later batches were computed on top of the one that failed, so they go with it. */
+    /**
+     * Drops all pending batches after a full disk. Later batches were computed on top of the failed one, so they must
+     * fail too.
+     */
     private void dropAll(DiskFullException cause) {
         KvorumException why = new KvorumException(
                 FailureCode.DISK_FULL, "The disk filled up during the write, so the write was rolled back");
@@ -259,7 +276,7 @@ public final class Wal {
         runIdleTasks();
     }
 
-    /** Takes no further append: the disk cannot be trusted any more. */
+    /** Fails the log for good, because the disk cannot be trusted any more. No further append is allowed. */
     public void fail(Throwable cause) {
         if (failed) {
             return;
@@ -297,7 +314,7 @@ public final class Wal {
             try {
                 waiter.accept(why);
             } catch (RuntimeException e) {
-                // One waiter's bug must not keep the others waiting for ever.
+                // A bug in one callback must not keep the others waiting forever.
                 owner.callbackFailed(e);
             }
         }
@@ -307,12 +324,12 @@ public final class Wal {
         return new KvorumException(FailureCode.OUTCOME_UNKNOWN, detail);
     }
 
-    /** Switches to a new segment between two batches; everything committed before is then in older ones. */
+    /** Switches to a new segment between two batches, so that all earlier commits are in older segments. */
     public void rotate(LongConsumer done, Consumer<Throwable> notDone) {
         rotate(new Rotation(writer::rotate, done, notDone));
     }
 
-    /** The same, and the new segment and all that follow say this level. */
+    /** Like {@code rotate}, and raises the format level of the new segment and all later ones. */
     public void raise(int to, Runnable done, Consumer<Throwable> notDone) {
         LongConsumer raised = segment -> {
             level = to;
@@ -372,41 +389,44 @@ public final class Wal {
         return null;
     }
 
-    /** Runs the task when nothing is queued, flying or rotating, or when the log failed and the kernel is done with it. */
+    /**
+     * Runs the task once no batch or rotation is queued or in flight, or once the log has failed and the kernel has
+     * finished writing.
+     */
     public void whenIdle(Runnable task) {
         whenIdle.add(task);
         flush();
         runIdleTasks();
     }
 
-    /** Ends the fsync timer. */
+    /** Cancels the fsync timer. */
     public void stop() {
         if (syncTimer != null) {
             syncTimer.cancel();
         }
     }
 
-    /** Whose forms the lines may have. */
+    /** Returns the format level that new lines may use. */
     public int level() {
         return level;
     }
 
-    /** The last group commit that landed. */
+    /** Returns the number of the last completed group commit. */
     public long lastCommit() {
         return lastCommit;
     }
 
-    /** The last record that has landed or was dropped. Callable from any thread. */
+    /** Returns the sequence number of the last record that was committed or dropped. Callable from any thread. */
     public long settledSequence() {
         return settledSequence;
     }
 
-    /** Bytes appended and not yet landed. */
+    /** Returns the bytes that were appended but are not yet committed. */
     public long pendingBytes() {
         return pendingBytes;
     }
 
-    /** What these take of the heap. Callable from any thread. */
+    /** Returns the heap used by records that were appended but are not yet committed. Callable from any thread. */
     public long pendingMemory() {
         return pendingMemory.get();
     }

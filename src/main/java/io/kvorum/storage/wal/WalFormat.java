@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The log on disk: segments {@code wal-<n>.ndjson}, each a header line and then batches. A batch is record lines and one
- * commit line. Every line ends with its own checksum and a newline.
+ * The file format of the write-ahead log. Each segment {@code wal-<n>.ndjson} has a header line followed by batches. A
+ * batch consists of record lines and one commit line. Every line ends with its own checksum and a newline.
  *
  * <pre>
  * {"wal":3,"format":1,"node":"node1","cluster":"kvorum","firstCommit":41,"checksum":"…"}
@@ -20,15 +20,17 @@ import java.util.zip.CRC32C;
  * {"commit":41,"records":1,"bytes":187,"crc":"0a1b2c3d","checksum":"…"}
  * </pre>
  *
- * <p>{@code format} is the {@link io.kvorum.version.Level} whose forms the lines may have. {@code bytes} and {@code crc} cover the batch's record lines with their newlines, and the commit line's own checksum
- * covers them in turn: a commit line can be recognised alone, which tells corruption from a torn tail. After the last batch
- * there may be empty lines, the space of those to come.
+ * <p>{@code format} is the {@link io.kvorum.version.Level} whose features the lines may use. {@code bytes} and
+ * {@code crc} cover the batch's record lines with their newlines, and the commit line's own checksum covers these two
+ * fields. A commit line can thus be validated on its own, which lets recovery tell corruption from a torn tail. Empty
+ * lines after the last batch are preallocated space.
  *
- * <p>{@code "synced":s} stands in commit lines written without waiting for the fsync of the batch before ({@link
- * FsyncPolicy#INTERVAL}, {@link FsyncPolicy#NEVER}): only commits up to s were on disk by then.
+ * <p>Commit lines have {@code "synced":s} if they were written without waiting for the previous batch's fsync
+ * ({@link FsyncPolicy#INTERVAL}, {@link FsyncPolicy#NEVER}). It means that only the commits up to s were known to be
+ * durable then.
  */
 public final class WalFormat {
-    /** A longer line is taken for damage, and a record that long is refused, so that reading needs bounded memory. */
+    /** Bounds the memory needed for reading. A longer line counts as damage, and a longer record is refused. */
     public static final int MAX_LINE = 128 << 20;
 
     private static final String PREFIX = "wal-";
@@ -62,11 +64,11 @@ public final class WalFormat {
     }
 
     /**
-     * Last line of a batch.
+     * The last line of a batch.
      *
-     * @param crc CRC32C of the record lines, as eight hex digits
-     * @param synced every commit up to this one was on disk before this batch was written
-     * @param strict whether the batch waited for the fsync of the one before
+     * @param crc the CRC32C of the record lines, as eight hex digits
+     * @param synced every commit up to this number was durable before this batch was written
+     * @param strict whether this batch waited for the previous batch's fsync
      */
     public record Commit(long number, long records, long bytes, String crc, long synced, boolean strict) {
         public byte[] line() {
@@ -114,8 +116,8 @@ public final class WalFormat {
     }
 
     /**
-     * Where the next record begins in a line, -1 when none does. No text in a record looks like it: quotes are escaped
-     * there.
+     * Returns the offset at which the next record starts within a line, or -1. No string inside a record can match,
+     * because its quotes are escaped.
      */
     static int recordStart(byte[] line, int from) {
         int at = from;
@@ -138,7 +140,7 @@ public final class WalFormat {
         return Checksum.hex((int) crc.getValue());
     }
 
-    /** One batch as it goes to disk: the record lines, then the commit line. */
+    /** Encodes a batch as it is written to disk: the record lines, then the commit line. */
     public static byte[] batch(List<byte[]> lines, long commit, long synced, boolean strict) {
         CRC32C crc = new CRC32C();
         int length = 0;
