@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gives back the room of what a snapshot in place has made superfluous, while writes go on: the snapshot before, whose name
- * is gone and which is only held open, and the segments. A file system takes up to half a millisecond for each megabyte that
- * it gives back, in one go, and keeps a processor and its own journal busy meanwhile. So files are shortened from their end
- * until little is left. A crash in between leaves segments that the next start deletes; the snapshot has no name any more and
- * goes with the process. Any of the segments may be left: the snapshot in place holds what is in all of them.
+ * Gradually deletes the files that a new snapshot has made obsolete, while writes continue. These are the old log
+ * segments and the previous snapshot, which is already unlinked but still held open.
+ *
+ * <p>A file system takes up to half a millisecond for each megabyte that it frees, without a break, and keeps a
+ * processor and its journal busy meanwhile. Each file is therefore truncated in steps until little is left. A crash in
+ * between leaves segments that the next start deletes, and the unlinked snapshot disappears with the process. Any
+ * subset of the segments may remain, because the new snapshot contains all of them.
  */
 public final class OldFiles {
     private static final long MAX_AT_ONCE = 1 << 20;
-    /** A small file too goes in so many steps. */
+    /** Even a small file is removed in this many steps. */
     private static final int MIN_PIECES = 8;
 
     private final Disk disk;
@@ -27,22 +29,22 @@ public final class OldFiles {
     private final long firstSegment;
     private final Consumer<String> notices;
 
-    // Of the background, once it has begun.
+    // Once the release has started, the following fields belong to the background thread.
     private final Deque<String> segments = new ArrayDeque<>();
     /** Segments that could not be deleted, and why. */
     private final List<String> left = new ArrayList<>();
-    /** The file that is being shortened, null between two. */
+    /** The file that is being truncated, or null between files. */
     private DiskFile file;
-    /** Its name, null when it has none. */
+    /** The name of that file, or null for the unlinked snapshot. */
     private String name;
-    /** Bytes to take off at a time, 0 when that is not settled yet. */
+    /** The bytes to cut off in each step, or 0 if not yet determined. */
     private long piece;
 
     /**
-     * Segments before this one are old.
+     * Prepares to delete the segments before {@code firstSegment}.
      *
-     * @param firstSegment the first that the snapshot does not contain
-     * @param notices told once of all that cannot be deleted
+     * @param firstSegment the first segment that the snapshot does not contain
+     * @param notices receives one message that lists all segments that could not be deleted
      */
     OldFiles(Disk disk, PacedBackground background, long firstSegment, Consumer<String> notices) {
         this.disk = disk;
@@ -52,9 +54,10 @@ public final class OldFiles {
     }
 
     /**
-     * Deletes the segments before this one at once, while nobody waits for the disk. Background only.
+     * Deletes the segments before {@code firstSegment} without pacing, for when no write waits for the disk. Background
+     * thread only.
      *
-     * @param notices told once of all that cannot be deleted
+     * @param notices receives one message that lists all segments that could not be deleted
      */
     public static void deleteSegmentsBefore(Disk disk, long firstSegment, Consumer<String> notices) throws IOException {
         List<String> left = new ArrayList<>();
@@ -64,7 +67,10 @@ public final class OldFiles {
         tellOf(left, notices);
     }
 
-    /** One that stays must not keep the others. */
+    /**
+     * Deletes a segment or notes the failure, so that one undeletable segment does not keep the others from being
+     * deleted.
+     */
     private static void delete(Disk disk, String name, List<String> left) {
         try {
             disk.delete(name);
@@ -92,10 +98,10 @@ public final class OldFiles {
     }
 
     /**
-     * Begins; what is written meanwhile goes in between.
+     * Starts the deletion, whose steps interleave with the log's writes.
      *
-     * @param snapshotOrNull the snapshot before, which is closed in the end; the loss of its name is durable
-     * @param done called when all are gone that can be deleted: the next snapshot and the next start try the others again
+     * @param snapshotOrNull the previous snapshot, whose unlinking must be durable. This method closes it eventually
+     * @param done called when all deletable files are gone. The next snapshot and the next start retry the others
      */
     void release(DiskFile snapshotOrNull, Runnable done) {
         file = snapshotOrNull;
@@ -128,7 +134,7 @@ public final class OldFiles {
                 done);
     }
 
-    /** Takes a piece off the end of a file, or removes it when little is left; true when there is none any more. */
+    /** Truncates the current file by one step, or removes it if little is left. Returns true when no file remains. */
     private boolean shorten() {
         if (file == null) {
             name = segments.poll();
@@ -156,7 +162,7 @@ public final class OldFiles {
                 return true;
             }
         } catch (IOException e) {
-            // What cannot be shortened can mostly be removed whole, which takes longer.
+            // A file that cannot be truncated can usually still be deleted whole, which just takes longer.
         }
         return false;
     }
@@ -176,7 +182,7 @@ public final class OldFiles {
         try {
             file.close();
         } catch (IOException e) {
-            // Nobody needs what is in it.
+            // The file's content is no longer needed.
         }
         file = null;
     }

@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Does the pieces of a long work one after another and pauses between them: not at all while nobody writes, else for twice as
- * long as the pieces took, their waits for the disk included, so that writes have most of the disk and of the processors. Used
- * on the owner's loop.
+ * Runs the steps of a long job on the background thread, with pauses that leave most of the disk and processors to
+ * writes. While writes are being committed, it pauses twice as long as the steps took, including their waits for the
+ * disk. Otherwise it does not pause. Used on the owner's event loop.
  */
 final class PacedBackground {
     private static final int PAUSES = 2;
-    /** A disk that hangs does not make the work hang for longer still. */
+    /** The maximum pause, so that a stalled disk does not cause an even longer pause afterward. */
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Background background;
@@ -22,16 +22,20 @@ final class PacedBackground {
     private final Clock clock;
     private final LongSupplier commits;
     private long commitsBefore;
-    /** Pauses that are still to be made; timers count whole milliseconds, and pieces may take less. */
+    /** Pause time that is still owed. Timers count whole milliseconds, and steps may take less. */
     private long owedNanos;
 
     private long endedNanos;
     private Throwable stopped;
     private Scheduler.Cancellable pause;
-    /** Who is told when the work is stopped in a pause, null outside of one. */
+    /** The callback to notify if the job is stopped during a pause. Null outside a pause. */
     private Consumer<Throwable> pausing;
 
-    /** @param commits the number of the log's last commit: who writes moves it on */
+    /**
+     * Creates the pacer for one job.
+     *
+     * @param commits gives the number of the log's last commit, which shows whether writes are going on
+     */
     PacedBackground(Background background, Scheduler scheduler, Clock clock, LongSupplier commits) {
         this.background = background;
         this.scheduler = scheduler;
@@ -41,7 +45,10 @@ final class PacedBackground {
         this.endedNanos = clock.nanoTime();
     }
 
-    /** Does a piece, and after a pause what follows it; at once what follows its failure, or that the work was stopped. */
+    /**
+     * Runs a step, and calls {@code next} after a pause. Calls {@code failed} without a pause if the step fails or the
+     * job was stopped.
+     */
     <T> void run(Background.Work<T> piece, Consumer<T> next, Consumer<Throwable> failed) {
         if (stopped != null) {
             failed.accept(stopped);
@@ -71,12 +78,12 @@ final class PacedBackground {
         });
     }
 
-    /** Does something at the end of the work, without a pause and also when it was stopped. */
+    /** Runs a final step without a pause, even if the job was stopped. */
     void runLast(Background.Work<Void> piece, Runnable then) {
         background.run(piece, done -> then.run(), failed -> then.run());
     }
 
-    /** Stops the work: a piece under way still ends, another does not begin. */
+    /** Stops the job. A step in progress still finishes, but no further step starts. */
     void stop(Throwable cause) {
         if (stopped != null) {
             return;

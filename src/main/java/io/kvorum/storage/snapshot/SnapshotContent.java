@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 
-/** What a snapshot holds of a store: all records of one in memory, and none of one on disk. Used by one thread at a time. */
+/**
+ * The part of a store that goes into a snapshot: all records of a memory store, and none of a disk store. Not
+ * thread-safe.
+ */
 public final class SnapshotContent {
     private final Store store;
     private final FastLineBuffer lines = new FastLineBuffer();
@@ -23,7 +26,7 @@ public final class SnapshotContent {
         this.store = store;
     }
 
-    /** About how long a snapshot of the store is. */
+    /** Estimates the size of a snapshot of the store. */
     public static long bytes(Store store) {
         return store instanceof MemoryStore ? store.bytes() : 0;
     }
@@ -39,7 +42,7 @@ public final class SnapshotContent {
                 store instanceof DiskStore onDisk ? onDisk.number() : 0);
     }
 
-    /** Empty after the last one. On the store's thread. */
+    /** Returns the next slice of records, which is empty at the end. Called on the store's thread. */
     List<Packed> nextSlice() {
         if (packed == null) {
             packed = store instanceof MemoryStore memory ? memory.packed() : Collections.emptyIterator();
@@ -47,13 +50,16 @@ public final class SnapshotContent {
         return SnapshotWriter.slice(packed);
     }
 
-    /** Writes a slice that is not empty. Background only. */
+    /** Writes a slice, which must not be empty. Background thread only. */
     void append(List<Packed> slice, SnapshotWriter writer) throws IOException {
         ((MemoryStore) store).lines(slice, lines);
         writer.append(lines.lines(), slice.size());
     }
 
-    /** Puts a whole snapshot in place, while nobody else uses the store or the disk. Background only. */
+    /**
+     * Writes, verifies and publishes a whole snapshot, while nothing else uses the store or the disk. Background thread
+     * only.
+     */
     public void writeAtOnce(Disk disk, StorageSettings settings, int level, long firstSegment, long commit)
             throws IOException {
         if (store instanceof DiskStore onDisk) {

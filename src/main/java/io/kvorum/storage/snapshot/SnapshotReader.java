@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Reads a snapshot in pieces and verifies it. Background only. */
+/** An incremental reader that also verifies a snapshot file. Background thread only. */
 public final class SnapshotReader implements AutoCloseable {
     private final String name;
     private final StorageSettings settings;
@@ -36,8 +36,8 @@ public final class SnapshotReader implements AutoCloseable {
     /**
      * Opens the file.
      *
-     * @param sink takes every record that reads well
-     * @param skips whether to go on past the first damage, and where to note what was skipped
+     * @param sink receives every intact record
+     * @param skips decides whether to continue past the first damage, and notes what was skipped
      */
     public SnapshotReader(Disk disk, String name, StorageSettings settings, Consumer<RecordLine> sink, SkipLog skips)
             throws IOException {
@@ -55,7 +55,7 @@ public final class SnapshotReader implements AutoCloseable {
         return reader;
     }
 
-    /** Reads about so many bytes; true when there is nothing more to read. */
+    /** Reads about {@code budgetBytes}, and returns true when there is nothing more to read. */
     public boolean step(long budgetBytes) throws IOException {
         long stop = lines.end() + budgetBytes;
         while (lines.end() < stop) {
@@ -114,7 +114,7 @@ public final class SnapshotReader implements AutoCloseable {
         level = (int) format;
         firstSegment = json.number("firstSegment");
         commit = json.number("commit");
-        // Snapshots had none once.
+        // Older snapshots have no seed.
         seed = json.has("seed") ? json.number("seed") : -1;
     }
 
@@ -141,12 +141,12 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** What is wrong with the file, null when nothing is. */
+    /** Returns the first damage, or null if there is none. */
     public Damage damage() {
         return damage;
     }
 
-    /** Whose forms its lines may have. */
+    /** Returns the format level from the header. */
     public int level() {
         return level;
     }
@@ -156,12 +156,12 @@ public final class SnapshotReader implements AutoCloseable {
         return firstSegment;
     }
 
-    /** The last group commit that it surely contains. */
+    /** Returns the last group commit that the snapshot is guaranteed to contain. */
     public long commit() {
         return commit;
     }
 
-    /** The seed of the store it was taken of, -1 when that is not known. */
+    /** Returns the hash seed of the store that wrote the snapshot, or -1 if unknown. */
     public long seed() {
         return seed;
     }

@@ -1,11 +1,11 @@
 package io.kvorum.storage.snapshot;
 
 /**
- * What a snapshot did.
+ * The outcome of a snapshot request.
  *
- * @param skipped true when nothing had changed since the last one, or too little, so none was written
- * @param records records in it
- * @param bytes its length
- * @param commit the last group commit that it surely contains
+ * @param skipped true if no snapshot was written, because nothing or too little had changed since the last one
+ * @param records the number of records in the snapshot
+ * @param bytes the size of the snapshot
+ * @param commit the last group commit that the snapshot is guaranteed to contain
  */
 public record SnapshotResult(boolean skipped, long records, long bytes, long commit) {}

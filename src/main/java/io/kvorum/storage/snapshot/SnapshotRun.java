@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One snapshot, while writes go on: switches the log to a new segment, walks the store slice by slice on the owner's loop,
- * and has each slice encoded and written on the background. What changes meanwhile may be in it or not; the new segment replays on
- * top, and replaying twice changes nothing. For a store on disk, a flush of its table takes the place of the walk.
+ * One snapshot in progress, taken while writes continue. It switches the log to a new segment, scans the store slice by
+ * slice on the owner's event loop, and encodes and writes each slice on the background thread. Concurrent changes may
+ * or may not be included. That is safe because recovery replays the new segment on top, and replay is idempotent. For a
+ * disk store, a flush of its table replaces the scan.
  */
 public final class SnapshotRun {
     private final Disk disk;
@@ -38,10 +39,14 @@ public final class SnapshotRun {
     private long commit;
     private SnapshotWriter writer;
 
-    /** Who waits for the snapshot. */
+    /** The callbacks of a caller that waits for the snapshot. */
     public record Listener(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {}
 
-    /** @param notices what an operator should know although the snapshot is in place */
+    /**
+     * Prepares a snapshot.
+     *
+     * @param notices receives messages for the operator about problems that did not fail the snapshot
+     */
     public SnapshotRun(StoragePorts ports, StorageSettings settings, Store store, Wal wal, Consumer<String> notices) {
         this.disk = ports.disk();
         this.background = ports.background();
@@ -54,12 +59,12 @@ public final class SnapshotRun {
         this.notices = notices;
     }
 
-    /** Also tells this one how it ended; the one added first hears it first. */
+    /** Adds a listener for the outcome. Listeners are called in the order in which they were added. */
     public void join(Listener listener) {
         listeners.add(listener);
     }
 
-    /** Ends it, because the disk cannot be trusted any more; the files that it has open are closed. */
+    /** Aborts the snapshot and closes its files, because the disk cannot be trusted any more. */
     public void stop(Throwable cause) {
         paced.stop(cause);
     }
@@ -79,7 +84,7 @@ public final class SnapshotRun {
         }
     }
 
-    /** A reader waits for the flush, because the log must not. */
+    /** Flushes the table on a reader thread, because waiting on the background thread would block the log. */
     private void flush(DiskStore onDisk) {
         try {
             onDisk.markCheckpoint(firstSegment);
@@ -96,7 +101,10 @@ public final class SnapshotRun {
                 cause -> notFlushed(onDisk, cause));
     }
 
-    /** Only a lack of room or of descriptors passes by itself. Any other failure counts as a failed fsync. */
+    /**
+     * Handles a failed flush. Only a lack of disk space or file descriptors is transient; anything else counts as a
+     * failed fsync.
+     */
     private void notFlushed(DiskStore onDisk, Throwable cause) {
         if (!(cause instanceof DiskFullException || cause instanceof NotOpenedException)) {
             wal.fail(DamageMark.noting(cause, onDisk.number(), disk, background));
@@ -121,7 +129,7 @@ public final class SnapshotRun {
         try {
             slice = content.nextSlice();
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Whoever waits for the snapshot, a shutdown for example, must hear of it.
+            // Listeners, such as a shutdown that waits for the snapshot, must learn of the failure.
             abandon(e);
             return;
         }

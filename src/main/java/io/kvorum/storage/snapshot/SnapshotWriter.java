@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a snapshot beside the one in use, proves that it can be read, and only then puts it in place. Background only,
- * in pieces small enough that a group commit never waits long behind one.
+ * Writes a snapshot to a temporary file, verifies it by reading it back, and only then replaces the current snapshot.
+ * It runs on the background thread, in steps so small that a group commit never waits long behind one.
  *
  * <pre>
  * {"snapshot":1,"node":"node1","cluster":"kvorum","firstSegment":7,"commit":90,"seed":42,"checksum":"…"}
@@ -27,28 +27,32 @@ import java.util.zip.CRC32C;
  * {"records":1,"crc":"0a1b2c3d","checksum":"…"}
  * </pre>
  *
- * <p>{@code crc} covers everything before its line. The log goes on at {@code firstSegment}, the commit after {@code
- * commit}; {@code seed} is that of the {@link MemoryStore}.
+ * <p>{@code crc} covers everything before its line. The log continues in {@code firstSegment}, with the commit after
+ * {@code commit}. {@code seed} is the hash seed of the {@link MemoryStore}.
  *
- * <p>A checkpoint is a snapshot without records. Its first line names the {@code table} that holds them, in place of the seed.
+ * <p>A checkpoint is a snapshot without records. Instead of the seed, its first line names the {@code table} that holds
+ * them.
  */
 public final class SnapshotWriter {
     public static final String FILE = "snapshot.json";
     static final String TEMPORARY_FILE = FILE + Durable.TEMPORARY;
 
-    /** Added to the format of a checkpoint, so that a version without tables refuses it and does not take it for an empty store. */
+    /**
+     * Added to a checkpoint's format number, so that a version without tables refuses the file instead of loading an
+     * empty store.
+     */
     static final int CHECKPOINT_FORMAT = 1_000;
 
-    /** Records and bytes that one piece of writing takes. */
+    /** The limits on the records and bytes written in one step. */
     static final int SLICE_RECORDS = 512;
 
     private static final int SLICE_BYTES = 1 << 20;
-    /** Bytes that one piece of verifying takes. */
+    /** The bytes verified in one step. */
     private static final int VERIFIED_BYTES = 256 * 1024;
 
     /**
-     * Bytes between two fsyncs, for which the log has to wait: many short ones take about as long in all as a few long ones,
-     * and one at the end would hold up the log for as long as the whole snapshot takes.
+     * The bytes written between fsyncs. The log waits for each fsync. Many short ones take about as long in total as a
+     * few long ones, while a single fsync at the end would block the log for as long as the whole snapshot takes.
      */
     private static final long SYNC_EVERY = 1 << 20;
 
@@ -60,7 +64,7 @@ public final class SnapshotWriter {
     private long synced;
     private SnapshotReader proof;
 
-    /** First line; the table is 0 unless this is a checkpoint. */
+    /** The first line of a snapshot. {@code table} is 0 unless this is a checkpoint. */
     public record Header(
             long format, String node, String cluster, long firstSegment, long commit, long seed, long table) {
         public Header(long format, String node, String cluster, long firstSegment, long commit, long seed) {
@@ -85,9 +89,10 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Begins a snapshot.
+     * Starts a snapshot.
      *
-     * @param expectedBytes about how long it will be; a disk without that room is refused before it is filled
+     * @param expectedBytes the estimated size. With less free space than this, the snapshot fails before it fills the
+     *     disk
      */
     static SnapshotWriter create(Disk disk, Header header, long expectedBytes) throws IOException {
         disk.delete(TEMPORARY_FILE);
@@ -120,9 +125,9 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Adds the lines of a slice.
+     * Appends the lines of a slice.
      *
-     * @param lines each with its newline
+     * @param lines the lines, each with its newline
      */
     void append(ByteBuffer lines, int count) throws IOException {
         write(lines);
@@ -144,7 +149,7 @@ public final class SnapshotWriter {
         offset += length;
     }
 
-    /** Writes the last line and has the file on disk. */
+    /** Writes the last line, then syncs and closes the file. */
     void finish() throws IOException {
         byte[] end = new SealedJson()
                 .put("records", records)
@@ -155,7 +160,7 @@ public final class SnapshotWriter {
         file.close();
     }
 
-    /** Reads back the next piece of what was written; true when all of it was proven. */
+    /** Reads back the next part of the file, and returns true once all of it is verified. */
     boolean verify(StorageSettings settings) throws IOException {
         if (proof == null) {
             proof = SnapshotReader.toVerify(disk, TEMPORARY_FILE, settings);
@@ -174,10 +179,10 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Puts the proven snapshot in place of the one before.
+     * Replaces the previous snapshot with the verified one.
      *
-     * @return the one before, open, or null when there is none or it cannot stay open: as long as it is, the file system need
-     *     not give back its room, for which the log would have to wait here
+     * @return the previous snapshot, still open, or null if there is none or it cannot stay open. Keeping it open stops
+     *     the file system from freeing its space here, which would block the log
      */
     DiskFile publish() throws IOException {
         DiskFile before = openBeforeOrNull();
@@ -195,12 +200,15 @@ public final class SnapshotWriter {
         try {
             return disk.exists(FILE) ? disk.open(FILE) : null;
         } catch (IOException e) {
-            // It is only held to save time: a file that may not be opened can be replaced all the same.
+            // The old file is held open only to save time. It can be replaced even if it cannot be opened.
             return null;
         }
     }
 
-    /** Whatever comes of closing, that an fsync failed must not get lost. */
+    /**
+     * Closes a file after a failure. An error from closing must not hide the original cause, which may be a failed
+     * fsync.
+     */
     private static void closeAfter(IOException cause, DiskFile fileOrNull) {
         if (fileOrNull != null) {
             try {
@@ -221,14 +229,14 @@ public final class SnapshotWriter {
             if (before == null) {
                 throw e;
             }
-            // Not every file system replaces a file that is open.
+            // Some file systems cannot replace an open file.
             before.close();
             disk.rename(TEMPORARY_FILE, FILE);
             return null;
         }
     }
 
-    /** Gives up: the snapshot in use stays. */
+    /** Deletes the temporary file, and leaves the current snapshot in place. */
     void abandon() throws IOException {
         if (proof != null) {
             proof.close();
