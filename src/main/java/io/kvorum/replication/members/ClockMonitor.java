@@ -14,28 +14,29 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Feeds the {@link ClusterClock} with the answers to pings, holds requests back until the clocks are compared, and refuses those that need
- * a time which the node does not have. Used on the coordinator's loop.
+ * Compares this node's clock with the other members' clocks. The monitor feeds ping responses to the
+ * {@link ClusterClock}, holds requests back until the clocks have been compared, and refuses requests that need a
+ * reliable time while the node has none. Used on the coordinator's event loop.
  */
 public final class ClockMonitor implements TopologyListener {
     private final String self;
     private final ClusterClock clock;
     private final Ports ports;
     private List<String> others;
-    /** What requests wait for; null while none does. */
+    /** Completes when the running comparison ends; null while no request is waiting for one. */
     private Promise<Void> compared;
 
     private ClockState reported = ClockState.OK;
 
-    /** Leads to the other members, and to the log. */
+    /** The monitor's access to the other members and to the log. */
     public interface Ports {
-        /** Pings every member, and passes the answers to {@link ClockMonitor#hear}; never fails. */
+        /** Pings every member, and passes the responses to {@link ClockMonitor#hear}. Never fails. */
         Future<Void> pingAll();
 
         /** Whether the last call to the member succeeded. */
         boolean reachable(String member);
 
-        /** The clock's state has become alarming, or right again. */
+        /** Reports that the clock's state has become alarming, or has returned to normal. */
         void clockChanged(ClockState state);
     }
 
@@ -56,7 +57,7 @@ public final class ClockMonitor implements TopologyListener {
         clock.members(others);
     }
 
-    /** Takes a member's answer to a ping; its time is empty when its version does not tell it. */
+    /** Records a member's response to a ping. The time is empty if the member's version does not report it. */
     public void hear(String member, OptionalLong wallMillis, long askedNanos) {
         clock.hear(member, wallMillis, askedNanos);
         if (compared != null && !isComparisonDue()) {
@@ -64,13 +65,16 @@ public final class ClockMonitor implements TopologyListener {
         }
     }
 
-    /** Whether the node's time lacks a majority, and a member that may answer has not told its clock. */
+    /** Whether no majority backs this node's time, and some reachable member has yet to report its clock. */
     public boolean isComparisonDue() {
         return !clock.state().hasMajority()
                 && others.stream().anyMatch(member -> ports.reachable(member) && !clock.hasHeard(member));
     }
 
-    /** Does the work at once, but after a start or a jump of the clock only when the members have been asked for theirs. */
+    /**
+     * Runs the work immediately, except after a start or a clock jump, when it first waits until the members have been
+     * asked for their clocks.
+     */
     public <T> Future<T> onceCompared(Supplier<Future<T>> work) {
         if (compared == null && !isComparisonDue()) {
             return work.get();
@@ -93,7 +97,7 @@ public final class ClockMonitor implements TopologyListener {
         }
     }
 
-    /** Throws UNAVAILABLE when the node has no time by which it could end a value */
+    /** Throws UNAVAILABLE if the node has no time that is reliable enough to expire a value. */
     public void requireTime() {
         if (clock.state().isTimeUnknown()) {
             throw refusal("rejected the request because its clock may be wrong. "
@@ -101,7 +105,7 @@ public final class ClockMonitor implements TopologyListener {
         }
     }
 
-    /** The same for a round, which cannot be taken back and therefore does not begin while a comparison is due. */
+    /** Like {@link #requireTime}, but also throws while a comparison is due, because a Paxos round cannot be undone. */
     public void requireTimeForRound() {
         requireTime();
         if (isComparisonDue()) {
@@ -109,19 +113,23 @@ public final class ClockMonitor implements TopologyListener {
         }
     }
 
-    /** Throws UNAVAILABLE when the members that dispute the clock would refuse the timestamp of a write */
+    /**
+     * Throws UNAVAILABLE if the clock is ahead, so that the members that dispute it would refuse a write's timestamp.
+     */
     public void requireNotAhead() {
         if (clock.state() == ClockState.DISPUTED && clock.offsetMillis() > 0) {
             requireTime();
         }
     }
 
-    /** With a code that earlier versions know, so that their nodes and clients try another node too. */
+    /**
+     * Builds a refusal with a code that earlier versions know, so that their nodes and clients also try another node.
+     */
     private KvorumException refusal(String predicate) {
         return new KvorumException(FailureCode.UNAVAILABLE, "Node " + self + " " + predicate);
     }
 
-    /** Tells of a change of the clock's state; to be called now and then. */
+    /** Reports a change of the clock's state. Call this periodically. */
     void report() {
         ClockState state = clock.state();
         if (state != reported && !isComparisonDue() && (state.isAlarming() || state == ClockState.OK)) {

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether this node's disk was replaced or rolled back, by what the others remember of it, and remembers for them. Used on
- * the coordinator's event loop.
+ * Detects whether this node's disk was replaced or rolled back, by comparing its incarnation with the incarnation that
+ * other nodes remember. In turn, it remembers the other nodes' incarnations. Used on the coordinator's event loop.
  */
 public final class IncarnationMonitor implements TopologyListener {
     private final String self;
@@ -27,31 +27,37 @@ public final class IncarnationMonitor implements TopologyListener {
     private final Consumer<Incarnation> whenBehind;
     private final ReadGate readGate;
     private final Set<String> strangers = new TreeSet<>();
-    /** Members that have told what they knew of this node before this start, and knew nothing that it has forgotten. */
+    /**
+     * Members that have reported what they knew of this node before this start, and knew nothing that this node has
+     * lost.
+     */
     private final Set<String> witnesses = new TreeSet<>();
     /** Members that know of this start. */
     private final Set<String> informed = new TreeSet<>();
 
-    /** Nodes that know how far this start has advanced. */
+    /** Nodes that know how far this node's incarnation has advanced since this start. */
     private final Set<String> upToDate = new TreeSet<>();
 
-    /** The members when this node started, as far as its disk knew. */
+    /** The member list on disk when this node started. */
     private final Topology atStart;
 
-    /** Nodes that have told what they know of this one, until all members have. */
+    /** Nodes that have reported what they know of this node. Cleared once all members have done so. */
     private final Set<String> heard = new TreeSet<>();
 
     private boolean heardAll;
 
-    /** Whether the files are checked only because the node that spoke first has joined since, and cannot know them. */
+    /**
+     * Whether the files are being checked only because the first node to respond joined later, and cannot vouch for
+     * them.
+     */
     private boolean quarantineIsPrecaution;
 
-    /** Null if this node's files cannot hold purged values. */
+    /** Called when a check of old files begins; null if this node's files cannot hold purged values. */
     private Runnable whenQuarantined;
 
     private boolean advanceDue;
 
-    /** Whether the disk lacks something of {@link #incarnations}. */
+    /** Whether {@link #incarnations} has changes that are not on disk. */
     private boolean unsaved;
 
     private Topology topology;
@@ -63,26 +69,29 @@ public final class IncarnationMonitor implements TopologyListener {
     private Promise<Void> nextSave;
     private Future<Void> saved = Future.succeededFuture();
 
-    /** Keeps the lives across restarts, and shows them to those who answer calls. */
+    /** Persists the incarnations, and publishes them to the code that responds to calls. */
     public interface Store {
-        /** Completes when they are on disk. */
+        /** Completes when the incarnations are on disk. */
         Future<Void> save(Incarnations incarnations);
 
-        /** Completes when it is on disk which data this node lacks. */
+        /** Completes when the disk records which data this node lacks. */
         Future<Void> saveLoss();
 
-        /** These are in force; called before they are on disk. */
+        /** Publishes the current incarnations. Called before they are on disk. */
         void publish(Incarnations incarnations);
 
-        /** Another node has started again, or is heard of for the first time. */
+        /** Reports that another node has restarted, or has been heard from for the first time. */
         void heardOfStart(String node);
     }
 
     /**
-     * @param incarnations as they are on disk, this start included
-     * @param configured N, W and R until a move changes them
-     * @param readGate closed until this node holds what it should, or knows that it does not
-     * @param whenBehind data were lost, for others remember this life; renews the actor, and asks for what is missing
+     * Creates the monitor in the unconfirmed state.
+     *
+     * @param incarnations as stored on disk, including this start
+     * @param configured N, W and R, until a move changes them
+     * @param readGate stays closed until this node is known to hold what it should, or known not to
+     * @param whenBehind called on a loss of data, with the incarnation that other nodes remember. It renews the actor
+     *     and requests the missing data
      */
     public IncarnationMonitor(
             String self,
@@ -106,7 +115,7 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * Shows the lives; to be called once, before this node answers anybody.
+     * Publishes the incarnations. Call this once, before this node responds to any request.
      *
      * @param lostRecords whether recovery had to leave records out
      */
@@ -123,17 +132,26 @@ public final class IncarnationMonitor implements TopologyListener {
         return incarnations;
     }
 
-    /** Whether somebody has seen that this node holds what it should, or it knows that it does not. */
+    /**
+     * Whether this node knows the state of its data: either other nodes have confirmed that it holds what it should, or
+     * it knows that it does not.
+     */
     public boolean isConfirmed() {
         return confirmed && !incarnations.isQuarantined();
     }
 
-    /** Whether every member has been heard since this start. Before that, one of them may still know that this node's files are old. */
+    /**
+     * Whether every member has been heard from since this start. Until then, some member may still know that this
+     * node's files are old.
+     */
     public boolean hasHeardAll() {
         return heardAll;
     }
 
-    /** From now on, files that turn out to be old keep this node unconfirmed until the listener calls {@link #endQuarantine}. */
+    /**
+     * Enables the check of old files. Files that turn out to be old then keep this node unconfirmed until the listener
+     * calls {@link #endQuarantine}.
+     */
     public void onQuarantine(Runnable listener) {
         whenQuarantined = listener;
     }
@@ -152,7 +170,10 @@ public final class IncarnationMonitor implements TopologyListener {
         }
     }
 
-    /** Advances this node's incarnation, and yields whether it did. Others hear of it only once it is on disk, so a crash is no loss. */
+    /**
+     * Advances this node's incarnation, and yields whether that succeeded. Other nodes learn of the advance only once
+     * it is on disk, so a crash does not look like a loss of data.
+     */
     public Future<Boolean> advance() {
         Incarnation before = incarnations.own();
         advanceDue = true;
@@ -166,27 +187,28 @@ public final class IncarnationMonitor implements TopologyListener {
         return topology.memberIds().stream().allMatch(id -> id.equals(self) || upToDate.contains(id));
     }
 
-    /** Completes when it is on disk how far the others have advanced, as far as the disk takes it. */
+    /** Completes when the other nodes' advances are on disk, or saving them has failed. */
     public Future<Void> flush() {
         return unsaved ? keep(incarnations) : saved;
     }
 
     /**
-     * Whether this node may go on under its storage's actor: no dot of it was forgotten, or it is new with this start.
-     * Before that, a write must renew it.
+     * Whether this node may keep using its storage's actor, because the actor has lost no dot or is new since this
+     * start. Until then, a write must renew the actor.
      */
     public boolean isActorSettled() {
         return actorSettled;
     }
 
-    /** Storage takes a new actor before it mints again. */
+    /** Notes that storage will take a new actor before it mints again. */
     public void actorRenewed() {
         actorSettled = true;
     }
 
     /**
-     * Whether this node has ever heard from another one, or needs nobody. One that has not goes by the configuration, on a
-     * disk that may have been replaced: members may have come since, and be the replicas now of what it takes for its own.
+     * Whether this node has ever heard from another node, or does not need to. Otherwise it relies on its
+     * configuration, and its disk may have been replaced. Members may have joined since, and now replicate keys that
+     * this node considers its own.
      */
     public boolean isAcquainted() {
         return confirmed || incarnations.knowAnybody();
@@ -199,8 +221,8 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * Whether what a call told of lives must be heard ({@link #hear}). Cheap, for it is asked with every call: once all is
-     * decided, what says nothing new need not.
+     * Whether the incarnations stated in a call must be passed to {@link #hear}. Once everything is decided, calls that
+     * state nothing new can be skipped. This method must be cheap, because it runs for every call.
      */
     public boolean isNews(String node, String incarnation, String knows) {
         return !confirmed
@@ -211,11 +233,11 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * Another node told of lives.
+     * Processes the incarnations that another node stated in a call.
      *
-     * @param incarnation what it says of itself, null when nothing
-     * @param knows what it knows of this node, null when nothing
-     * @return completes, and never fails, when all that is new is on disk, as far as the disk takes it
+     * @param incarnation that node's own incarnation; null if not stated
+     * @param knows the incarnation that it remembers of this node; null if none
+     * @return completes when everything new is on disk, or saving it has failed. Never fails
      */
     public Future<Void> hear(String node, String incarnation, String knows) {
         Future<Void> remembered = saved;
@@ -297,7 +319,7 @@ public final class IncarnationMonitor implements TopologyListener {
         return kept;
     }
 
-    /** Says whether the files need a check that is not under way yet. */
+    /** Marks the files for a check if checks are enabled and none is running. Returns whether it did. */
     private boolean beginQuarantine() {
         if (whenQuarantined == null || incarnations.isQuarantined()) {
             return false;
@@ -341,10 +363,11 @@ public final class IncarnationMonitor implements TopologyListener {
                 .filter(member -> !member.id().equals(self))
                 .count();
         int w = topology.layout().quorumOr(configured).w();
-        // A node that holds no range yet hears from the possible holders of each before it answers for that, so a lost
-        // zone need not stop it.
+        // A node without ranges hears from each range's possible holders before it serves that range, so a lost zone
+        // need not block it.
         long mayMiss = readGate.holdsNothing() ? Math.max(w - 1, (others - 1) / 2) : w - 1;
-        // All but those that a write may miss, and more than can have lost their disks together with this node.
+        // All other members except as many as a write may miss, and more than can have lost their disks together with
+        // this node.
         long enough = Math.min(others, Math.max(1, Math.max(w - 1, others - mayMiss)));
         if (strangers.stream().filter(topology::isMember).count() >= enough) {
             confirm();
@@ -375,7 +398,7 @@ public final class IncarnationMonitor implements TopologyListener {
         return saved;
     }
 
-    /** To be called now and then: a loss that the disk did not take is tried again. */
+    /** Retries saving a loss that could not be written to disk. Call this periodically. */
     public void saveLossAgain() {
         if (lossUnsaved && !saving) {
             keep(incarnations);
@@ -383,8 +406,8 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * First what was lost, then the new life: in the other order a stop in between would hide the loss. A disk that takes
-     * nothing keeps nobody waiting: what is not remembered now is told again after the next start.
+     * Saves a loss first and the new incarnation second, because in the other order a crash in between would hide the
+     * loss. A failing disk blocks no caller: whatever is not saved now will be reported again after the next start.
      */
     private void save(Promise<Void> promise) {
         saving = true;

@@ -17,68 +17,79 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Raises the level at which this node writes and speaks, together with all other members: see {@link Levels}. Whatever another
- * node told is on disk before anything follows from it, and so is what this node requires and uses before it says so.
+ * Raises the level of the formats that this node writes and speaks, in step with all other members; see {@link Levels}.
+ * Another node's statement is on disk before this node acts on it. Likewise, the levels that this node requires and
+ * uses are on disk before it announces them.
  *
  * <p>Used on the coordinator's event loop.
  */
 public final class LevelMonitor implements TopologyListener {
     private final Ports ports;
-    /** What was heard and is not on disk yet, by node. */
+    /** Statements that are not on disk yet, by node. */
     private final Map<String, String> news = new HashMap<>();
-    /** Requests, and the level that they need. */
+    /** The waiting requests, each with the level that it needs. */
     private final Map<Promise<Void>, Level> waiting = new LinkedHashMap<>();
 
     private Topology topology;
-    /** In force, and on disk. Read by scrapes of the metrics too. */
+    /** The current levels, which are on disk. Also read by metrics scrapes. */
     private volatile Levels levels;
 
     private int foundingLevel = Level.RELEASED.number();
     private boolean busy;
 
-    /** Keeps the levels across restarts, and shows them. */
+    /** Persists and publishes the levels. */
     public interface Ports {
-        /** Completes when the directory takes forms of this level, and no build any more that does not know it. */
+        /**
+         * Completes when the data directory accepts this level's formats, and builds that do not know the level reject
+         * the directory.
+         */
         Future<Void> raise(int level);
 
-        /** Completes when they are on disk. */
+        /** Completes when the levels are on disk. */
         Future<Void> save(Levels levels);
 
-        /** These are in force: others may be told. */
+        /** Publishes the current levels, which may now be stated to other nodes. */
         void publish(Levels levels);
 
-        /** This node uses a level from now on that it did not use before. */
+        /** Reports that this node now uses a higher level. */
         void risen(int level);
     }
 
-    /** @param levels as they are on disk */
+    /** Creates the monitor from the levels that are stored on disk. */
     public LevelMonitor(Topology topology, Levels levels, Ports ports) {
         this.topology = topology;
         this.levels = levels.heardOf(topology.nodeIds());
         this.ports = ports;
     }
 
-    /** This node has founded its cluster with others that speak this level, and rises to it without waiting for the rest. */
+    /**
+     * Notes that this node founded its cluster with other nodes that speak the given level. It rises to that level
+     * without waiting for the rest.
+     */
     public void foundedAt(int level) {
         foundingLevel = level;
         advance();
     }
 
-    /** Those in force. Callable from any thread. */
+    /** The current levels. Callable from any thread. */
     public Levels levels() {
         return levels;
     }
 
-    /** Whether what a node told must be heard ({@link #hear}). Cheap, for it is asked with every call. */
+    /**
+     * Whether a node's statement must be passed to {@link #hear}. This method must be cheap, because it runs for every
+     * call.
+     */
     public boolean isNews(String node, String told) {
         return !levels.agree(node, told) || news.containsKey(node);
     }
 
     /**
-     * Another node told of levels. To be called only when it goes by the same member list as this one: else it may have taken in
-     * somebody of whom this node knows nothing yet, and would seem to speak for him.
+     * Processes the levels that another node stated. Call this only if both nodes have the same member list. Otherwise
+     * the other node may have admitted a member that this node does not know yet, and its statement would seem to cover
+     * that member.
      *
-     * @param told null when it said nothing
+     * @param told null if the node stated nothing
      */
     public void hear(String node, String told) {
         if (isNews(node, told)) {
@@ -94,17 +105,17 @@ public final class LevelMonitor implements TopologyListener {
         advance();
     }
 
-    /** Whether all members know what belongs to this level. */
+    /** Whether all members support the given level's features. */
     public boolean isReached(Level level) {
         return level.number() <= levels.own().uses();
     }
 
     /**
-     * Completes once all members know what belongs to this level. The levels of a cluster that has just started rise within moments,
-     * and a request may wait for that.
+     * Completes once all members support the given level's features. A cluster that has just started raises its level
+     * within moments, so a request may wait for that.
      *
-     * @return fails with LEVEL_NOT_REACHED when a member holds the cluster back, or half of the request's time is over; names the
-     *     members, and why
+     * @return fails with LEVEL_NOT_REACHED if a member holds the cluster back, or half of the request's time has
+     *     passed. The failure names the members and the reasons
      */
     public Future<Void> reached(Level level, ReplicationPorts ports, long deadlineNanos) {
         if (isReached(level)) {
@@ -123,7 +134,7 @@ public final class LevelMonitor implements TopologyListener {
     }
 
     /**
-     * As {@link #reached}, for a request whose client takes LEVEL_NOT_REACHED as final and would not come back.
+     * Like {@link #reached}, for a request whose client treats LEVEL_NOT_REACHED as final and would not retry.
      *
      * @return fails with NOT_READY instead while no member is known to hold the cluster back
      */
@@ -158,13 +169,19 @@ public final class LevelMonitor implements TopologyListener {
                 Map.of("level", level.number(), "holdingBack", reasons));
     }
 
-    /** Who keeps the members from the highest level that this node speaks, and why; empty when nobody does. */
+    /**
+     * Describes which members keep the cluster below the highest level that this node speaks, and why; empty if none
+     * does.
+     */
     public List<String> holdingBack() {
         int speaks = levels.own().speaks();
         return levels.own().uses() < speaks ? levels.holdingBack(topology.memberIds(), speaks) : List.of();
     }
 
-    /** Takes the next step if one is due. To be called at the start, and now and then: a disk may have taken nothing before. */
+    /**
+     * Takes the next step, if one is due. Call this at startup, and periodically because an earlier disk write may have
+     * failed.
+     */
     public void advance() {
         if (busy) {
             return;

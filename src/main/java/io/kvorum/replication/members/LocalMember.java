@@ -8,15 +8,19 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Keeps what the topology says of this node right. Configurations and old member lists may name an address it has left; each node
- * is the authority on its own entry, and says so whenever it learns of a list that has it wrong.
+ * Keeps this node's own entry in the member list correct. Configurations and old member lists may name an address that
+ * the node no longer has. Each node is the authority on its own entry, and corrects every list that has it wrong.
  */
 public final class LocalMember implements TopologyListener {
     private final Member self;
     private final Supplier<Map<String, String>> attributes;
     private final Membership membership;
 
-    /** @param attributes what else the list should say of this node; null while the members cannot read any */
+    /**
+     * Creates the keeper of the entry for {@code self}.
+     *
+     * @param attributes supplies the entry's attributes, or null while some members cannot read attributes
+     */
     public LocalMember(Member self, Supplier<Map<String, String>> attributes, Membership membership) {
         this.self = self;
         this.attributes = attributes;
@@ -28,7 +32,7 @@ public final class LocalMember implements TopologyListener {
         correct();
     }
 
-    /** To be called whenever there may be something else to say of this node. */
+    /** Corrects the entry if necessary. Call this whenever this node's attributes may have changed. */
     public void correct() {
         Topology known = membership.topology();
         if (!known.isNode(self.id())) {

@@ -16,7 +16,10 @@ import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.Map;
 
-/** The entry to this folder: the member list, and what this node knows of the members' incarnations, levels and clocks. */
+/**
+ * The entry point of this package. It wires up the member list and the monitors of the members' incarnations, levels
+ * and clocks.
+ */
 public final class Members implements Subsystem {
     private final StartingState start;
     private final Ports ports;
@@ -30,21 +33,24 @@ public final class Members implements Subsystem {
     /** Completes when a loss that recovery found is on disk. */
     private Future<Void> remembered;
 
-    /** This node's disk, the other members, and the other parts of this node. */
+    /** The ports to this node's disk, to the other members, and to the other parts of this node. */
     public interface Ports extends TopologyStore, IncarnationMonitor.Store, LevelMonitor.Ports, ClockMonitor.Ports {
-        /** This node has lost data, for others remember this incarnation of it. */
+        /** Reports that this node has lost data, as shown by the given incarnation that other nodes remember. */
         void behind(Incarnation remembered);
 
-        /** Has this node mint under another actor from the next write on. */
+        /** Makes this node mint under a new actor from the next write on. */
         void renewActor();
 
-        /** Completes when the next start will not be told of the records that recovery left out. */
+        /** Completes when the next start will no longer report the records that recovery left out. */
         Future<Void> forgetLoss();
 
-        /** Pings the members, and tells the one that the configuration names where this node is while none answers. */
+        /**
+         * Pings the members. While none responds, also announces this node's address to the seed that the configuration
+         * names.
+         */
         void heartbeat();
 
-        /** What the member list is to say of this node; null while there are members that could not read it. */
+        /** This node's attributes for the member list; null while some members could not read them. */
         Map<String, String> attributes(Levels levels);
     }
 
@@ -72,8 +78,8 @@ public final class Members implements Subsystem {
     @Override
     public void start(Topology inForce, Ring ring) {
         if (start.forgotStarts()) {
-            // When all nodes were restored from copies, none remembers this start.
-            // But some may hold later dots of the actor.
+            // If all nodes were restored from copies, none remembers this start, but some may hold later dots of the
+            // actor.
             startup.settleActor();
         }
         remembered = start.lostRecords() && start.alwaysAlone()
@@ -82,24 +88,24 @@ public final class Members implements Subsystem {
     }
 
     /**
-     * Nobody else has what a node lost that was always alone, so it asks nobody for it: else the first member to come, perhaps
-     * at a wrong address, would keep it from answering. Its incarnation stays as it is, so that a member which knows it after all
-     * still finds out that it lacks data.
+     * Starts a node that has always been alone and has lost records. No other node has those records, so the node does
+     * not request them. Otherwise the first member to join, perhaps at a wrong address, would keep it from serving
+     * reads. Its incarnation stays unchanged, so that a member that does know the node still detects the loss.
      */
     private Future<Void> startAfterOwnLoss() {
         startup.settleActor();
         return incarnationMonitor.start(false).compose(started -> ports.forgetLoss());
     }
 
-    /** To be called once all subsystems have started; completes when the member list is on disk. */
+    /** Completes when the member list is on disk. Call this once all subsystems have started. */
     public Future<Void> finishStart() {
         levels.advance();
         return remembered
                 .compose(done -> ports.save(start.topology()))
-                // Not sooner: a node without a member list may come to an older cluster at its next start.
+                // Only after the save: a node without a member list may join an older cluster at its next start.
                 .onSuccess(saved -> levels.foundedAt(start.foundingLevel()))
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.DISK_FULL)
-                        // What the next start reads and adds to it comes to the same list, and reads can be served.
+                        // The next start will arrive at the same list, and reads can be served meanwhile.
                         ? Future.succeededFuture()
                         : Future.failedFuture(failure));
     }

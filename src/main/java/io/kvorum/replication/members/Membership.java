@@ -18,9 +18,9 @@ import java.util.Queue;
 import java.util.function.UnaryOperator;
 
 /**
- * The topology in force at this node and the layout that follows from it. A change takes force once it is on disk, one
- * change after the other, and listeners hear of it before the change completes. Used on one loop, but for {@link
- * #topology}.
+ * This node's current topology (the member list) and the layout that follows from it. Changes are applied one at a
+ * time, and each takes effect once it is on disk. Listeners are notified before the change's future completes. Confined
+ * to one event loop, except for {@link #topology}.
  */
 public final class Membership {
     private final QuorumSpec configured;
@@ -28,7 +28,7 @@ public final class Membership {
     private final TopologyStore store;
     private final List<TopologyListener> listeners = new ArrayList<>();
     private final Queue<Change> waiting = new ArrayDeque<>();
-    /** Written on the owner's loop, read by scrapes of the metrics too. */
+    /** Written on the owner's event loop, and also read by metrics scrapes. */
     private volatile Topology topology;
 
     private volatile Layout layout;
@@ -38,8 +38,10 @@ public final class Membership {
     private record Change(UnaryOperator<Topology> step, Promise<Topology> done) {}
 
     /**
+     * Creates the membership without writing to disk.
+     *
      * @param initial already on disk, or about to be written by the caller
-     * @param configured N, W and R until a move changes them
+     * @param configured N, W and R, until a move changes them
      */
     public Membership(Topology initial, QuorumSpec configured, int vnodes, TopologyStore store) {
         this.configured = configured;
@@ -53,7 +55,7 @@ public final class Membership {
         listeners.add(listener);
     }
 
-    /** The topology in force. Callable from any thread. */
+    /** The current topology. Callable from any thread. */
     public Topology topology() {
         return topology;
     }
@@ -66,39 +68,39 @@ public final class Membership {
         return layout.ring();
     }
 
-    /** Takes a member in; fails with {@code MEMBER_CONFLICT} when its id is known under another address. */
+    /** Adds a member. Fails with {@code MEMBER_CONFLICT} if its id is known under another address. */
     public Future<Topology> join(Member member) {
         return change(current -> current.join(member));
     }
 
-    /** Lets a member go; fails with {@code UNKNOWN_MEMBER} when there is none of this id. */
+    /** Removes a member. Fails with {@code UNKNOWN_MEMBER} if there is no member with this id. */
     public Future<Topology> leave(String id) {
         return change(current -> current.leave(id));
     }
 
-    /** Gives a member another address, whoever else is listed there. */
+    /** Changes a member's address, even if another member is listed at the new address. */
     public Future<Topology> move(Member member) {
         return change(current -> current.move(member));
     }
 
-    /** Has the list say something else of a member, beside its address. */
+    /** Sets a member's attributes. */
     public Future<Topology> describe(String id, Map<String, String> attributes) {
         return change(current -> current.isNode(id) ? current.describe(id, attributes) : current);
     }
 
-    /** Learns what another node knows. */
+    /** Merges another node's member list into the current list. */
     public Future<Topology> learn(Topology other) {
         return change(current -> current.merge(other));
     }
 
-    /** Goes by a layout that the voters have elected, unless a later one is known. */
+    /** Adopts a layout that the voters have elected, unless a later layout is already known. */
     public void adopt(ElectedLayout elected) {
         if (!topology.layout().or(elected).equals(topology.layout())) {
             change(current -> current.adopt(elected));
         }
     }
 
-    /** Makes any change, when those before it are in force; fails with what the step throws. */
+    /** Applies a change after all earlier changes have taken effect. Fails with whatever the step throws. */
     public Future<Topology> change(UnaryOperator<Topology> step) {
         Change change = new Change(step, Promise.promise());
         waiting.add(change);
@@ -106,7 +108,10 @@ public final class Membership {
         return change.done().future();
     }
 
-    /** A loop and not a chain of Futures: while one change is written, thousands of requests may tell of the same. */
+    /**
+     * Applies the queued changes in a loop rather than a chain of futures: while one change is being saved, thousands
+     * of requests may queue the same change.
+     */
     private void makeChanges() {
         while (!changing && !waiting.isEmpty()) {
             Change change = waiting.remove();
@@ -147,7 +152,8 @@ public final class Membership {
             try {
                 listener.changed(next, before, now);
             } catch (RuntimeException e) {
-                // The change is in force whatever one listener makes of it; the others must hear of it.
+                // The change has taken effect even if one listener fails, so the other listeners must still be
+                // notified.
                 broken = e;
             }
         }

@@ -6,14 +6,14 @@ import io.vertx.core.Future;
 import java.util.function.Supplier;
 
 /**
- * What a node that has started must know, and have heard from the others, before it serves clients. Used on the coordinator's
- * event loop, but for {@link #requireOpen}, {@link #isStarting} and {@link #isOver}.
+ * Holds client requests back after a start, until the node knows its cluster and has heard from the other members. Used
+ * on the coordinator's event loop, except for {@link #requireOpen}, {@link #isStarting} and {@link #isOver}.
  */
 public final class StartupGate {
     private final Supplier<Future<Void>> pingAll;
     private final IncarnationMonitor incarnationMonitor;
     private final Runnable renewActor;
-    /** Completes when all members that can be reached have been asked. */
+    /** Completes when all reachable members have been pinged. */
     private Future<Void> contact = Future.succeededFuture();
 
     private volatile boolean open;
@@ -21,8 +21,10 @@ public final class StartupGate {
     private volatile boolean shut;
 
     /**
-     * @param pingAll asks every member that can be reached; never fails
-     * @param renewActor has this node mint under another actor from the next write on
+     * Creates a gate that is not open yet.
+     *
+     * @param pingAll pings every reachable member, and never fails
+     * @param renewActor makes this node mint under a new actor from the next write on
      */
     public StartupGate(Supplier<Future<Void>> pingAll, IncarnationMonitor incarnationMonitor, Runnable renewActor) {
         this.pingAll = pingAll;
@@ -30,22 +32,22 @@ public final class StartupGate {
         this.renewActor = renewActor;
     }
 
-    /** Lets clients' requests in from now on; to be called once the node knows its cluster. */
+    /** Starts admitting client requests. Call this once the node knows its cluster. */
     public void open() {
         open = !shut;
-        // The first round tells what they knew before this start, the second one that they know of it now.
+        // The first pings show what the members knew before this start, and the second pings that they now know of it.
         contact = pingAll.get().compose(told -> pingAll.get());
     }
 
-    /** Lets none in any more, whatever comes. */
+    /** Stops admitting requests for good. */
     public void shut() {
         shut = true;
         open = false;
     }
 
     /**
-     * A node that has not joined yet takes itself for the whole cluster: what it acknowledged would be lost. Callable from any
-     * thread.
+     * Refuses requests while the gate is not open. A node that has not joined yet considers itself the whole cluster,
+     * so writes that it acknowledged would be lost. Callable from any thread.
      *
      * @throws KvorumException NOT_READY before {@link #open} and after {@link #shut}
      */
@@ -60,16 +62,17 @@ public final class StartupGate {
         return !open && !shut;
     }
 
-    /** Whether a write need not wait for {@link #acquainted} any more. Callable from any thread. */
+    /** Whether writes no longer need to wait for {@link #acquainted}. Callable from any thread. */
     public boolean isOver() {
         return over;
     }
 
     /**
-     * To be awaited before the first write. With an old member list this node may acknowledge what it alone has, and nobody
-     * would ask it for that. And once the others have answered it may go on under its actor.
+     * Completes when this node may take its first write. With an outdated member list, the node could acknowledge a
+     * write that only it holds, and that no other node would ask it for. The members' responses also determine whether
+     * the node may keep its actor.
      *
-     * @return fails with NOT_READY when a new node has heard from nobody
+     * @return fails with NOT_READY if a new node has not heard from any other node
      */
     public Future<Void> acquainted() {
         if (incarnationMonitor.isAcquainted() && (incarnationMonitor.isActorSettled() || contact.isComplete())) {
@@ -92,7 +95,10 @@ public final class StartupGate {
         return Future.succeededFuture();
     }
 
-    /** Under the actor of a clean shutdown only once it is known that no later writes of it were forgotten. */
+    /**
+     * Renews the actor, unless it is settled. An actor survives a clean shutdown only once it is known that none of its
+     * later writes were lost.
+     */
     public void settleActor() {
         if (!incarnationMonitor.isActorSettled()) {
             incarnationMonitor.actorRenewed();

@@ -17,9 +17,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Asks the nodes how full they are, so that no move begins that one of them has no room for. */
+/**
+ * The capacity check before a move. It asks the nodes how full they are, so that no move begins for which a node lacks
+ * the space.
+ */
 final class FitCheck {
-    /** For so long an answer holds. After a refusal, keys may have been deleted or a node restarted with more memory. */
+    /**
+     * How long a result is reused. After a refusal, keys may have been deleted, or a node restarted with more memory.
+     */
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String ASKING = "Checking whether the nodes have enough space for the layout change";
@@ -38,7 +43,7 @@ final class FitCheck {
         this.clock = clock;
     }
 
-    /** What the move would do; fails with UNAVAILABLE when one of its nodes does not answer. */
+    /** Estimates the move's effect on each node. Fails with UNAVAILABLE if one of its nodes does not respond. */
     Future<MovePlan> plan(Move move) {
         Layout from = membership.layout();
         Map<String, NodeStatus> statuses = new TreeMap<>();
@@ -63,7 +68,7 @@ final class FitCheck {
                 });
     }
 
-    /** Why the move must not begin now; null when it may. Wakes the voters once the nodes have answered. */
+    /** Why the move must not begin now; null if it may. Wakes the voters once the nodes have responded. */
     String objection(Move move) {
         boolean isSame = checked != null
                 && checked.number() == move.number()

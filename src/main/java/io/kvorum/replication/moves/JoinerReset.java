@@ -5,19 +5,24 @@ import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 
 /**
- * Empties a joining node before its move: of the copies of a move that was called off, or the files of an earlier membership. No purge
- * asks such a node, so its records could bring deleted keys back. It takes no records until a move names it.
+ * Empties a joining node before its move. The node may still hold copies from a move that was called off, or files from
+ * an earlier membership. Purges do not consult a joining node, so those records could resurrect deleted keys. The node
+ * accepts no records until a move names it.
  */
 final class JoinerReset {
     private final MovePorts ports;
     private final BooleanSupplier isDue;
-    /** Records that were removed, and that a crash would bring back. */
+    /** The number of removed records that a crash would still bring back. */
     private long removed;
 
     private boolean running;
     private boolean isEmpty;
 
-    /** @param isDue whether the node's disk says that it is no replica, and no move makes it one */
+    /**
+     * Creates the reset without starting it.
+     *
+     * @param isDue whether the node's disk says that it is not a replica, and no move makes it one
+     */
     JoinerReset(MovePorts ports, BooleanSupplier isDue) {
         this.ports = ports;
         this.isDue = isDue;
@@ -27,12 +32,15 @@ final class JoinerReset {
         return isEmpty;
     }
 
-    /** The node is a replica of some layout, and takes records. */
+    /** Notes that the node is a replica in some layout, and accepts records again. */
     void takesRecords() {
         isEmpty = false;
     }
 
-    /** To be called when the member list has changed, and now and then: the disk may have failed before. */
+    /**
+     * Starts the reset if it is due. Call this when the member list changes, and periodically because the disk may have
+     * failed earlier.
+     */
     void advance() {
         if (!running && !isEmpty && isDue.getAsBoolean()) {
             running = true;
@@ -51,7 +59,10 @@ final class JoinerReset {
         return Future.all(page.records().stream().map(ports::remove).toList()).map(page);
     }
 
-    /** A record that was on its way to the disk shows only in a later walk, so it takes one that finds nothing. */
+    /**
+     * Continues after a page. A record that was still on its way to the disk appears only in a later scan, so the reset
+     * ends only after a scan that finds nothing.
+     */
     private void walked(RecordWalk.Page page) {
         if (page.cursor() != null) {
             walk(page.cursor());

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What an operator asks of the layout; null keeps what is there.
+ * An operator's request to change the layout. A null component keeps the current setting.
  *
- * @param n with another N, a W or R that is not named becomes a majority
- * @param zones whether the ring is to go by the zones that the nodes name now
- * @param members all who are to be members afterwards. It may name joining nodes, and nodes that have left: these join anew, and drop
- *     their old records
+ * @param n if N changes, an unspecified W or R becomes a majority
+ * @param zones whether the ring should use the zones that the nodes currently name
+ * @param members the complete list of future members. It may name joining nodes, and departed nodes, which rejoin and
+ *     drop their old records
  */
 public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List<String> members) {
     /**
-     * The change that it means to this cluster.
+     * Translates the request into a change of the given cluster.
      *
      * @throws KvorumException INVALID_QUORUM or UNKNOWN_MEMBER
      */
@@ -47,7 +47,7 @@ public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List
                                 .toList());
     }
 
-    /** Whether it names something that the change would change. */
+    /** Whether this request specifies something that the given change would alter. */
     boolean touches(LayoutChange change) {
         return (namesQuorum() && change.quorum() != null)
                 || (zones != null && change.zones() != null)

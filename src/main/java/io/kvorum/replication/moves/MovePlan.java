@@ -12,32 +12,33 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What a move would do to each node, estimated from what the nodes hold now.
+ * A move's effect on each node, estimated from what the nodes hold now.
  *
- * @param from the layout in force
- * @param to the one that the move leads to; the same members and quorums when nothing is to change
- * @param nodes the members of both
+ * @param from the current layout
+ * @param to the layout that the move leads to. It has the same members and quorums if nothing is to change
+ * @param nodes the members of both layouts
  */
 public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
     private static final double MIB = 1 << 20;
 
     /**
-     * One node in a move. Shares are of all keys, 0 to 1.
+     * A move's effect on one node. Shares are fractions of all keys, from 0 to 1.
      *
-     * @param shareBefore of which it is a replica now
-     * @param shareAfter the same after the switch
-     * @param shareGained of which it becomes a replica. It holds these beside its present ones until the switch
-     * @param bytesGained what their records take
-     * @param status as the node tells it
+     * @param shareBefore the share that the node replicates now
+     * @param shareAfter the share that it replicates after the switch
+     * @param shareGained the share that it newly replicates. Until the switch, it holds these keys in addition to its
+     *     current keys
+     * @param bytesGained the size of the gained records
+     * @param status the status that the node reported
      */
     public record NodePlan(
             String id, double shareBefore, double shareAfter, double shareGained, long bytesGained, NodeStatus status) {
-        /** What its records take just before the switch. */
+        /** The size of the node's records just before the switch. */
         public long peakBytes() {
             return usedBytes(status) + bytesGained;
         }
 
-        /** What its records may take, in memory or in its table; null when it does not tell. */
+        /** The node's capacity for records, in memory or in its table on disk; null if the node does not report it. */
         public Long limitBytes() {
             if (!status.hasRecordsOnDisk() || status.diskFreeBytes() == null) {
                 return status.memoryLimitBytes();
@@ -46,7 +47,7 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
                     + Math.max(0, status.diskFreeBytes() - status.storage().reserveBytes());
         }
 
-        /** Null when the node has room. */
+        /** Describes the node's lack of capacity; null if it has enough. */
         String shortage() {
             if (bytesGained == 0) {
                 return null;
@@ -63,7 +64,11 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         }
     }
 
-    /** @param statuses by id, of all nodes of both layouts */
+    /**
+     * Estimates the move from one layout to another.
+     *
+     * @param statuses the statuses of all nodes of both layouts, by id
+     */
     static MovePlan of(Layout from, Layout to, Map<String, NodeStatus> statuses) {
         Ring present = from.ring();
         List<NodeStatus> holders = present.nodes().stream().map(statuses::get).toList();
@@ -104,13 +109,13 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return String.format(Locale.ROOT, "%.1f MiB", bytes / MIB);
     }
 
-    /** The share of all copies of the next layout that are new, 0 to 1. */
+    /** The fraction of the next layout's copies that are new, from 0 to 1. */
     public double shareCopied() {
         return nodes.stream().mapToDouble(NodePlan::shareGained).sum()
                 / nodes.stream().mapToDouble(NodePlan::shareAfter).sum();
     }
 
-    /** Why the move does not fit into the nodes, with the figures; null when it fits. */
+    /** Explains with figures why the nodes lack the capacity for the move; null if the move fits. */
     public String misfit() {
         List<String> shortages =
                 nodes.stream().map(NodePlan::shortage).filter(Objects::nonNull).toList();

@@ -24,10 +24,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which step the layout is to take next. Decides, and does nothing.
+ * Decides the next step of a layout change. The planner is pure logic, and has no side effects.
  *
- * @param present N, W and R in force
- * @param takesNewcomersQuorum whether a lone member was never told its N, and so waits for as many nodes as the newcomers expect
+ * @param present the current N, W and R
+ * @param takesNewcomersQuorum whether a lone member has no configured N, and therefore waits for as many nodes as the
+ *     newcomers expect
  * @param reachable whether the last call to a node succeeded
  */
 record MovePlanner(
@@ -36,20 +37,20 @@ record MovePlanner(
         boolean takesNewcomersQuorum,
         Reports reports,
         Predicate<String> reachable) {
-    /** The fact of a refusal that says how many nodes are too few. */
+    /** The name of the fact, in a refusal, that says how many nodes are missing. */
     private static final String LACKING = "lacking";
 
-    /** What to do. */
+    /** The planner's decision. */
     sealed interface Step {}
 
-    /** The layout is as it should be. */
+    /** The layout needs no change. */
     record Rest() implements Step {}
 
     /**
      * Nothing can be done now.
      *
-     * @param nodes that are waited for; empty when it is something else
-     * @param lackingNodes how many more must be started
+     * @param nodes the nodes that are awaited; empty if the wait has another cause
+     * @param lackingNodes how many more nodes must be started
      */
     record Wait(String detail, List<String> nodes, int lackingNodes) implements Step {
         Wait(String detail, List<String> nodes) {
@@ -57,10 +58,10 @@ record MovePlanner(
         }
     }
 
-    /** A move can begin, if it fits into the nodes. */
+    /** A move can begin, provided that the nodes have the capacity for it. */
     record Begin(ElectedLayout successor) implements Step {}
 
-    /** The voters are to elect any other successor. */
+    /** The voters should elect a successor that does not begin a move. */
     record Elect(ElectedLayout successor) implements Step {}
 
     Step next() {
@@ -98,7 +99,7 @@ record MovePlanner(
                 wanted == null || wanted.isMetBy(topology.adopt(layout.switched(null))) ? null : wanted));
     }
 
-    /** Whether a node has refused the records of the move under way. */
+    /** Whether a node has refused records of the current move for lack of space. */
     boolean lacksRoom() {
         return topology.layout().next().members().ids().stream().anyMatch(id -> copyOf(id) == Readiness.Copy.NO_ROOM);
     }
@@ -108,7 +109,10 @@ record MovePlanner(
         return said != null && said.version() == topology.layout().version() && said.copy() == Readiness.Copy.LOST;
     }
 
-    /** Whether nobody needs a record of those who have left: the members hold their ranges, and as voters their reserved keys. */
+    /**
+     * Whether no record of a departed node is needed any more: the members hold their ranges, and as voters their
+     * reserved keys.
+     */
     boolean haveAllSettled() {
         return reports.votersAreMembers()
                 && reports.votersAreSettled()
@@ -119,7 +123,7 @@ record MovePlanner(
         return isReady(id) ? reports.readiness().get(id).copy() : Readiness.Copy.OPEN;
     }
 
-    /** Whether the node has said that it holds its ranges, by these very members and this very layout. */
+    /** Whether the node has reported that it holds its ranges under exactly the current members and layout. */
     private boolean isReady(String id) {
         Readiness said = reports.readiness().get(id);
         return said != null
@@ -127,7 +131,10 @@ record MovePlanner(
                 && said.settledAt() == topology.lastChange();
     }
 
-    /** A joining node tells its zone and its quorums by the member list, a moment after its start. */
+    /**
+     * Whether the node is ready for a move. A joining node publishes its zone and quorums in the member list, shortly
+     * after its start.
+     */
     private boolean canBegin(String id) {
         return isReady(id)
                 && reachable.test(id)
@@ -177,7 +184,10 @@ record MovePlanner(
                 || !Objects.equals(move.quorum(), topology.layout().quorum());
     }
 
-    /** The quorums that a lone member takes over, lest its only copies are spread over empty nodes; null when it keeps its own. */
+    /**
+     * The quorums that a lone member adopts from the newcomers, so that its only copies are not scattered over empty
+     * nodes; null if it keeps its own.
+     */
     static QuorumSpec newcomersQuorum(Topology topology, List<Member> newcomers, QuorumSpec present) {
         if (topology.members().size() > 1 || topology.layout().quorum() != null) {
             return null;
@@ -199,9 +209,10 @@ record MovePlanner(
     }
 
     /**
-     * The move that makes a change and takes these nodes in.
+     * Builds the move that applies a change and adds the given joining nodes.
      *
-     * @throws KvorumException MEMBER_CONFLICT when its members are too few, or one lacks the zone that it needs
+     * @throws KvorumException MEMBER_CONFLICT if the move would leave too few members, or a member lacks a required
+     *     zone
      */
     static Move move(Topology topology, LayoutChange change, List<Member> joining, QuorumSpec present) {
         List<String> leaving =
@@ -226,7 +237,10 @@ record MovePlanner(
         return new Move(layout.version() + 1, topology.epoch() + 1, members, quorum, joining, leaving);
     }
 
-    /** A member keeps its zone unless somebody asks for the zones anew, so that a restart with a typo moves no key. */
+    /**
+     * The members' zones after the move. A member keeps its zone unless an operator requests zones again, so that a
+     * restart with a typo moves no keys.
+     */
     private static Map<String, String> zones(
             Topology topology, Boolean asked, List<String> ids, List<String> newcomers) {
         if (asked == null ? topology.layout().zones().isEmpty() : !asked) {
@@ -249,7 +263,7 @@ record MovePlanner(
         return zones;
     }
 
-    /** Whether this is a new cluster whose nodes all name zones, and not all the same. */
+    /** Whether this is a new cluster in which all nodes name a zone, and there are at least two zones. */
     static boolean foundersNameZones(Topology topology) {
         Map<String, String> named = topology.namedZones(topology.nodeIds());
         return topology.layout().version() == 0

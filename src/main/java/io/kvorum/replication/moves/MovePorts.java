@@ -6,29 +6,31 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.walk.RecordWalk;
 import io.vertx.core.Future;
 
-/** The world as moves see it. Used on the coordinator's loop. */
+/**
+ * The ports that moves use to reach other nodes, local storage and the voters. Used on the coordinator's event loop.
+ */
 public interface MovePorts {
-    /** Whether the last call to the node succeeded; true for this one. */
+    /** Whether the last call to the node succeeded; true for this node. */
     boolean reachable(String node);
 
-    /** Asks a node, this one included, and be it one that has left. */
+    /** Asks a node for its status. The node may be this node, or a departed node. */
     Future<NodeStatus> status(Member node);
 
-    /** Shows this node's records. */
+    /** Scans this node's records, a page at a time. */
     Future<RecordWalk.Page> walk(String cursor);
 
     /** Removes a record unless it has changed. */
     Future<?> remove(Replicas.Held held);
 
-    /** Completes when no crash can bring back what was removed. */
+    /** Completes when no crash can bring back the removed records. */
     Future<Void> persistRemovals();
 
-    /** This node holds no records any more, after it has removed so many. */
+    /** Reports that this node has been emptied by removing the given number of records. */
     void emptied(long records);
 
-    /** Tells the other nodes of the member list; never fails. */
+    /** Sends the member list to the other nodes. Never fails. */
     Future<Void> announce();
 
-    /** This node has news for the voters, or a proposal. */
+    /** Signals that this node has news or a proposal for the voters. */
     void wakeVoters();
 }

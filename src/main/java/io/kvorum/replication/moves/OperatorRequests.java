@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Has the voters elect what an operator asks for, and answers once the member list says so. One request at a time. */
+/**
+ * Handles an operator's layout requests, one at a time. It has the voters elect the requested change, and responds once
+ * the member list shows the result.
+ */
 final class OperatorRequests {
     private final Membership membership;
     private final FitCheck fit;
@@ -27,7 +30,12 @@ final class OperatorRequests {
     private final ReplicationPorts time;
     private Pending pending;
 
-    /** @param step yields the successor that the request needs, or null when it is done; throws when it cannot be done any more */
+    /**
+     * The request in progress.
+     *
+     * @param step yields the successor layout that the request needs, or null when the request is done. Throws if the
+     *     request has become impossible
+     */
     private record Pending(Function<Topology, ElectedLayout> step, Promise<Void> done) {}
 
     OperatorRequests(Membership membership, FitCheck fit, MovePorts ports, ReplicationPorts time) {
@@ -37,7 +45,7 @@ final class OperatorRequests {
         this.time = time;
     }
 
-    /** See {@link Moves#set} and {@link MovePlanner}. */
+    /** Implements {@link Moves#set}. For {@code takesNewcomersQuorum}, see {@link MovePlanner}. */
     Future<MovePlan> set(LayoutRequest request, boolean dryRun, boolean takesNewcomersQuorum, long deadlineNanos) {
         Topology topology = membership.topology();
         QuorumSpec present = membership.layout().spec();
@@ -75,8 +83,9 @@ final class OperatorRequests {
     }
 
     /**
-     * A joining node tells its zone a moment after it is taken in, and one that returns only after this request. Until then the plan
-     * assumes the zone that it named last, or else one of its own. The move itself waits for what the node says.
+     * Fills in the zones of joining nodes for the plan. A joining node publishes its zone shortly after it is admitted,
+     * and a returning node only after this request. Until then, the plan assumes the zone that the node last named, or
+     * else a zone of its own. The move itself waits for the node's real zone.
      */
     private static Topology withAssumedZones(Topology applied, Topology before) {
         Topology assumed = applied;
@@ -90,7 +99,9 @@ final class OperatorRequests {
         return assumed;
     }
 
-    /** A request that names only what is there now must not succeed while another one is about to change just that. */
+    /**
+     * Refuses a request that matches the current layout if another change is about to alter what the request specifies.
+     */
     private static void requireKept(Topology topology, LayoutRequest request) {
         LayoutChange other = Objects.requireNonNullElse(topology.layout().wanted(), LayoutChange.NONE)
                 .leftIn(topology);
@@ -106,7 +117,9 @@ final class OperatorRequests {
                         + " with \"kvorum cluster set --cancel\"");
     }
 
-    /** A node that returns drops its records, which the members must not need any more. */
+    /**
+     * Adds returning nodes as applicants. A returning node drops its records, so the members must no longer need them.
+     */
     private static Topology withApplicants(Topology topology, List<Member> returning) {
         Topology applied = topology;
         for (Member node : returning) {
@@ -129,7 +142,7 @@ final class OperatorRequests {
         return isElected ? null : topology.layout().wanting(change);
     }
 
-    /** To ask for the same again is harmless. */
+    /** Refuses a change while a different change is in progress. Requesting the same change again is harmless. */
     private static void requireNoOther(Topology topology, LayoutChange change) {
         LayoutChange wanted = topology.layout().wanted();
         if (wanted != null
@@ -140,7 +153,7 @@ final class OperatorRequests {
         }
     }
 
-    /** See {@link Moves#cancel}. */
+    /** Implements {@link Moves#cancel}. */
     Future<Void> cancel(long deadlineNanos) {
         return elect(
                 topology -> {
@@ -178,7 +191,10 @@ final class OperatorRequests {
         return pending != null;
     }
 
-    /** Answers the request if it is done, and else yields the layout that it needs. Null without a request. */
+    /**
+     * Completes the pending request if it is done, and otherwise returns the layout that it needs. Returns null if no
+     * request remains.
+     */
     ElectedLayout advance() {
         if (pending == null) {
             return null;

@@ -8,19 +8,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Tells when nodes have been down for so long that the move under way is to be called off. */
+/** Detects when nodes have been down for so long that the current move should be called off. */
 final class Outages {
-    /** Requests fail for so long. A pause of a node that is shorter does not cost the keys copied so far. */
+    /**
+     * How long requests may fail for lack of a quorum in the next layout. A shorter pause of a node does not waste the
+     * keys copied so far.
+     */
     private static final long WITHOUT_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Longer than a restart. Expired values are not removed during a move, so it must not wait for ever. */
+    /**
+     * How long any node may be down, which is longer than a restart. Expired values are not removed during a move, so
+     * it must not wait forever.
+     */
     private static final long WITHOUT_NODE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private long quorumSeenNanos;
     private long allSeenNanos;
     private boolean isTooLong;
 
-    /** To be called twice a second. */
+    /** Checks which nodes are reachable. Call this twice a second. */
     void observe(Layout layout, Predicate<String> reachable, long nowNanos) {
         Set<String> up =
                 layout.isMoving() ? layout.nodes().stream().filter(reachable).collect(Collectors.toSet()) : Set.of();
@@ -39,7 +45,7 @@ final class Outages {
         return layout.isCoveredBy(holding, spec -> Math.max(spec.majority(), Math.max(spec.w(), spec.r())));
     }
 
-    /** A move has begun or ended, or this node has started. */
+    /** Restarts both timeouts, when a move has begun or ended, or this node has started. */
     void reset(long nowNanos) {
         quorumSeenNanos = nowNanos;
         allSeenNanos = nowNanos;

@@ -11,19 +11,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node holds for sure of the key ranges that a topology gives it, and who else may hold the rest.
+ * The key ranges that a node is certain to hold, out of those that a topology assigns to it, and the nodes that may
+ * hold the rest.
  *
- * <p>A node that was a replica of a key all the time since it was settled has seen the key's writes. Which members came
- * and went in between it may not have seen; but a ring of more nodes only gives each fewer keys. So the node was a
- * replica throughout of every key that it has on the ring of all that were members at any time since.
+ * <p>A node that has been a replica of a key ever since it was settled has seen the key's writes. The node may have
+ * missed members that joined and left in between, but adding nodes to a ring only ever takes keys away from the
+ * existing nodes. Consider the ring of all nodes that were members at any time since: the node has continuously
+ * replicated every key that this ring gives it.
  *
- * <p>One that holds nothing for sure was taken in, or lost its data: it asks the members, and whoever left since it came
- * in. Those may be the only ones that have what they were the replicas of.
+ * <p>A node that is certain of no range was newly admitted, or has lost its data. It asks the members, and all nodes
+ * that have left since it joined, because those may be the only holders of the keys that they replicated.
  *
- * @param held the nodes of that ring; empty when the node holds nothing for sure
- * @param sources the others that may hold records of the rest, sorted by id
- * @param since whoever left by a change up to this epoch is not among them: what they had is at those who took over
- * @param passedOver what the topologies between gave this node, and it does not ask for any more
+ * @param held the nodes of that ring; empty if the node is certain of no range
+ * @param sources the other nodes that may hold records of the remaining ranges, sorted by id
+ * @param since nodes that left at or before this epoch are not sources, because their successors have their records
+ * @param passedOver the intermediate epochs that gave this node keys which it no longer requests
  */
 record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpochs passedOver) {
     static Holdings of(String self, Topology settled, Topology current) {
@@ -31,7 +33,8 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
         current.members().forEach(member -> since.put(member.id(), member));
         List<MemberEntry> changed = new ArrayList<>(current.entries());
         changed.removeAll(settled.entries());
-        // A leaver that has missed its switch may still change its address or attributes. It has not been back.
+        // A departed node that missed its switch may still change its address or attributes. That does not mean that it
+        // rejoined.
         changed.removeIf(now -> hasLeftAt(entry(settled, now.id()), now.changedAt()) && !now.isMember());
         RingMembers held = RingMembers.NONE;
         long upTo = 0;
@@ -44,21 +47,22 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
             upTo = settled.epoch();
         } else if (current.isMember(self)) {
             long takenIn = entry(current, self).changedAt();
-            // What those had who left before all had settled is at the members.
+            // The members have the records of nodes that left before all members had settled.
             upTo = Math.max(current.settledAt(), takenIn - 1);
             changed.stream()
                     .filter(entry -> !entry.isMember() && entry.changedAt() > Math.max(takenIn, current.settledAt()))
                     .forEach(entry -> since.put(entry.id(), entry.member()));
         }
         since.remove(self);
-        // One that holds nothing was given nothing before it was taken in.
+        // A node that holds nothing was assigned no keys before it was admitted.
         SkippedEpochs passedOver = SkippedEpochs.between(self, held.isEmpty() ? upTo + 1 : upTo, current);
         return new Holdings(held, new ArrayList<>(since.values()), upTo, passedOver);
     }
 
     /**
-     * What a node's settled list is worth under the current one. After a switch it tells of another layout, and counts only as proof
-     * that the node has copied its keys: a node that lost data settles no list with the move in it.
+     * Translates a node's settled list into the list that it can rely on under the current topology. After a switch,
+     * the settled list describes another layout, and only serves as proof that the node has copied its keys: a node
+     * that lost data never settles a list that contains the move.
      */
     static Topology sinceSwitch(String self, Topology settled, Topology current) {
         Move last = current.layout().last();
@@ -76,16 +80,20 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
         return cameBack ? settled.leave(self) : settled;
     }
 
-    /** Whether the members of {@code current} took this node in while it did not know of it: it missed their writes. */
+    /**
+     * Whether the members of {@code current} admitted this node without its knowledge, so that it has missed their
+     * writes.
+     */
     private static boolean cameFromOutside(String self, Topology settled, Topology current) {
         MemberEntry before = entry(settled, self);
         MemberEntry now = entry(current, self);
         if (now == null || !now.isMember()) {
             return false;
         }
-        // A node that moves says so itself, and is the same node; a member that is new again had left.
+        // A node that changes its address updates its own entry, and is the same node. A renewed entry with the same
+        // address means that the node had left.
         boolean rejoined = now.changedAt() > before.changedAt() && now.member().equals(before.member());
-        // One that was alone and finds members as old as itself has not taken them in: they are another cluster's.
+        // If a lone node finds members as old as itself, it did not admit them. They belong to another cluster.
         boolean alone = settled.members().size() == 1
                 && current.entries().stream()
                         .anyMatch(other ->
@@ -97,22 +105,23 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
         return entryOrNull != null && !entryOrNull.isMember() && entryOrNull.changedAt() == epoch;
     }
 
-    /** Whether this node has left since it was settled, or lost its data and is no member. */
+    /** Whether this node has left since it was settled, or has lost its data and is not a member. */
     static boolean hasGone(String self, Topology settled, Topology current) {
         MemberEntry before = entry(settled, self);
         return !current.isMember(self) && (before == null || !before.equals(entry(current, self)));
     }
 
     /**
-     * Whether a node that has gone may have gone before it had received all that it had been given, or what it lost. It never
-     * will.
+     * Whether a departed node may have left before it had received all its ranges, or recovered what it had lost. It
+     * will never receive them now.
      */
     static boolean wentLacking(String self, Topology settled, Topology current) {
         MemberEntry now = entry(current, self);
         if (now == null || !settled.isMember(self)) {
             return true;
         }
-        // It holds all that the members had given it one change before it went, unless it never heard of some.
+        // A node that was settled one change before it left holds all its ranges, unless it missed the departure of
+        // another node.
         return now.changedAt() > settled.epoch() + 1
                 || current.entries().stream()
                         .anyMatch(other -> !other.id().equals(self)

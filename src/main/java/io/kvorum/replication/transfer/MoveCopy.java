@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Copies the keys that a move gives this node, from all their present replicas. A source answers only once the move is on its disk, so
- * it gives all that it acknowledged without knowing of the move. Later writes reach a quorum of the next replicas by themselves.
+ * Copies the keys that a move assigns to this node from all their current replicas. A source responds only once the
+ * move is on its disk, so it delivers every write that it acknowledged without knowing of the move. Later writes reach
+ * a quorum of the next replicas anyway.
  */
 public final class MoveCopy {
     private final Move move;
@@ -26,10 +27,10 @@ public final class MoveCopy {
     private boolean lacksRoom;
 
     /**
-     * Asks nobody yet.
+     * Creates the copy without sending anything.
      *
-     * @param member where a node is asked now; null when it is no member any more
-     * @param whenChanged called when {@link #state} may be another
+     * @param member looks up a node's current address; yields null if the node is no longer a member
+     * @param whenChanged called when {@link #state} may have changed
      */
     public MoveCopy(
             String self,
@@ -65,7 +66,10 @@ public final class MoveCopy {
                 whenChanged);
     }
 
-    /** A replica that stays copies too, unless N and W stay: five copies that become three could leave a write on one. */
+    /**
+     * The ranges to copy. A continuing replica copies too, unless N and W are unchanged: going from five copies to
+     * three could otherwise leave a write on only one.
+     */
     private static KeyRanges wanted(String self, Layout layout) {
         QuorumSpec present = layout.spec();
         QuorumSpec next = layout.next().spec();
@@ -91,12 +95,12 @@ public final class MoveCopy {
         return sources;
     }
 
-    /** The keys that are copied. */
+    /** The key ranges that are being copied. */
     public KeyRanges ranges() {
         return wanted;
     }
 
-    /** How many records have come so far, from all sources together. */
+    /** The number of records received so far, from all sources together. */
     public long records() {
         return run.records();
     }

@@ -13,17 +13,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which other nodes may hold each key, so that a receiving node waits only for those.
+ * Tracks which other nodes may hold each key, so that a receiving node waits only for those nodes.
  *
- * <p>When all members had last settled, each acknowledged write was on W replicas, and later ones went to the replicas of their time. A
- * node that has been a replica since is one on the ring of itself and all who stayed, for more nodes only give each fewer keys.
+ * <p>When all members last settled, each acknowledged write was on W replicas, and later writes went to the replicas of
+ * their time. A node that has replicated a key since then also replicates it on the ring of just itself and the nodes
+ * that stayed, because adding nodes only ever takes keys away from the existing nodes.
  */
 final class PossibleHolders {
     private final Map<String, KeyRanges> silent = new TreeMap<>();
     private final int mayMiss;
     private KeyRanges given = KeyRanges.NONE;
 
-    /** @param mayMiss so many possible holders of a key need not give */
+    /**
+     * Computes the ranges that each node may hold.
+     *
+     * @param mayMiss how many possible holders of a key need not deliver
+     */
     PossibleHolders(String self, Topology topology, Placement placement, int mayMiss) {
         this.mayMiss = mayMiss;
         // The founders of a cluster have nothing to receive.
@@ -32,8 +37,8 @@ final class PossibleHolders {
         List<String> stayed = new ArrayList<>();
         List<String> changed = new ArrayList<>();
         for (MemberEntry entry : topology.entries()) {
-            // A member of the last switch may have been let go by a node that
-            // had not heard of that, at an earlier epoch.
+            // A member of the last switch may have been removed, at an earlier epoch, by a node that had not heard of
+            // the switch.
             boolean hasLeftSince = !entry.isMember()
                     && last != null
                     && last.epoch() == settledAt
@@ -57,7 +62,7 @@ final class PossibleHolders {
         silent.remove(self);
     }
 
-    /** This node has given all that it has. Yields the keys of which enough holders have done so by now. */
+    /** Notes that a source has delivered everything. Returns the ranges that enough holders have delivered by now. */
     KeyRanges gave(String node) {
         given = given.plus(silent.getOrDefault(node, KeyRanges.NONE));
         silent.remove(node);

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The entry to this folder: decides what this node pulls after a change of the topology, and keeps it from answering reads of that
- * meanwhile. Used on the coordinator's event loop.
+ * The entry point of this package. It decides which key ranges this node pulls after a change of the topology, and
+ * keeps the node from serving reads of those ranges meanwhile. Used on the coordinator's event loop.
  */
 public final class RangeTransfer implements Subsystem, TopologyListener {
     private final ReplicationSettings settings;
@@ -37,7 +37,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
 
     private boolean saving;
     private boolean awaitsEndOfMove;
-    /** The last move whose switch this node has taken note of since it started. */
+    /** The last move whose switch this node has processed since it started. */
     private Move switched;
 
     private Topology current;
@@ -45,17 +45,18 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     private TransferRun run;
     private Scheduler.Cancellable endOfTrust = () -> {};
     private Runnable whenSettled = () -> {};
-    /** Who had left when the run began: whoever leaves later may be the only one to have something. */
+    /** The nodes that had left when the run began. A node that leaves later may be the only holder of some records. */
     private List<MemberEntry> departedBefore = List.of();
 
     /**
-     * What a transfer works with.
+     * The ports that a transfer uses.
      *
      * @param store keeps the settled topology across restarts
-     * @param merge takes records into this node's storage; completes when they are on disk, fails when one was refused
-     * @param inheritHorizon adopts a source's purge horizon; completes when that is on disk
-     * @param renewActor has this node mint under another actor from the next write on
-     * @param backoff how long to wait before a source that failed is asked again
+     * @param merge merges records into this node's storage. Completes when they are on disk, and fails if one was
+     *     refused
+     * @param inheritHorizon adopts a source's purge horizon, and completes when that is on disk
+     * @param renewActor makes this node mint under a new actor from the next write on
+     * @param backoff how long to wait before a failed source is asked again
      */
     public record Ports(
             TopologyStore store,
@@ -68,8 +69,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             TransferListener listener) {}
 
     /**
-     * @param configured N, W and R until a move changes them
-     * @param settled as it is on disk
+     * Creates the subsystem without starting a transfer.
+     *
+     * @param configured N, W and R, until a move changes them
+     * @param settled the settled topology, as stored on disk
      */
     public RangeTransfer(
             ReplicationSettings settings, QuorumSpec configured, Topology settled, ReadGate readGate, Ports ports) {
@@ -83,7 +86,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         this.ports = ports;
     }
 
-    /** Sets who hears when {@link #isSettled} may have become true. */
+    /** Sets the listener that is called when {@link #isSettled} may have become true. */
     public void onSettled(Runnable listener) {
         whenSettled = listener;
     }
@@ -94,12 +97,15 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
 
     @Override
     public void start(Topology inForce, Ring ring) {
-        // What was passed over before a restart is not remembered, so it may be all that there ever was.
+        // The epochs skipped before a restart are not persisted, so assume that every possible epoch was skipped.
         readGate.passOver(SkippedEpochs.between(settings.self(), settled.settledAt(), settled));
         changed(inForce, ring, ring);
     }
 
-    /** This node lost data, and asks for all its ranges as if it had never held any. Only {@link #save} remembers that. */
+    /**
+     * Requests all of this node's ranges as if it had never held any, after a loss of data. Only {@link #save} persists
+     * the loss.
+     */
     public void lost() {
         stop();
         run = null;
@@ -108,14 +114,14 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         changed(current, currentRing, currentRing);
     }
 
-    /** Completes when it is on disk which ranges this node holds, as far as that is known. */
+    /** Completes when the disk records which ranges this node is known to hold. */
     public Future<Void> save() {
         return ports.store().save(settled);
     }
 
     /**
-     * Whether this node may remove tombstones, or say that they may go. Nobody asks those who have left, and what they still
-     * give may be older than the tombstones.
+     * Whether this node may purge tombstones, or agree to a purge. Purges do not consult departed nodes, and records
+     * that those nodes still deliver may be older than the tombstones.
      */
     public boolean allowsPurge() {
         return readGate.isConfirmed()
@@ -125,7 +131,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                 && !restartWouldAskDeparted();
     }
 
-    /** A transfer that has ended begins again after a restart, as long as the disk does not say that it has ended. */
+    /**
+     * Whether a restart would pull from a departed node. A finished transfer starts again after a restart, unless the
+     * disk records that it finished.
+     */
     private boolean restartWouldAskDeparted() {
         String self = settings.self();
         return !saved.equals(settled)
@@ -133,7 +142,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                         .anyMatch(source -> !current.isMember(source.id()));
     }
 
-    /** Whether this node has lost data or one of its sources, so that a key which it is still receiving may lack acknowledged writes. */
+    /**
+     * Whether this node has lost its data or one of its sources, so that a key that it is still receiving may lack
+     * acknowledged writes.
+     */
     public boolean isRebuilding() {
         return awaitsEndOfMove
                 || !settled.knows(settings.self())
@@ -145,12 +157,12 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return run == null || run.isReceived() ? Set.of() : run.awaited();
     }
 
-    /** Whether this node holds its ranges, and no page of them can be on its way here. */
+    /** Whether this node holds its ranges, and no page of a transfer can still be in transit to it. */
     public boolean isAtRest() {
         return readGate.isConfirmed() && (run == null || run.isOver()) && !restartWouldAskDeparted();
     }
 
-    /** Whether this node holds its ranges, and its disk says so for the members and the layout in force. */
+    /** Whether this node holds its ranges, and its disk records that for the current members and layout. */
     public boolean isSettled() {
         return !readGate.isClosed()
                 && saved.lastKnown(settings.self()).isPresent()
@@ -159,12 +171,15 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                 && saved.layout().equals(current.layout());
     }
 
-    /** Whether this node cannot tell what it holds of the move under way, and answers no reads until that has ended. */
+    /**
+     * Whether this node cannot tell what it holds of the current move, and therefore serves no reads until the move has
+     * ended.
+     */
     public boolean awaitsEndOfMove() {
         return awaitsEndOfMove;
     }
 
-    /** Moves and purges wait for a list that the disk did not take. */
+    /** Retries saving the settled list if an earlier save failed and a move or a purge is waiting for it. */
     @Override
     public void tick() {
         if (!saving
@@ -194,8 +209,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         noteSwitch(underWay, now);
         awaitsEndOfMove = after.layout().leadsTo(self) && after.isNode(self) && !hasAllSinceMoveBegan(base);
         if (awaitsEndOfMove) {
-            // The switch may have been elected already, and writes since then
-            // are not where this node would ask for them.
+            // The switch may already have been elected, in which case later writes are not on the nodes that this node
+            // would ask.
             endRun();
             readGate.close(now.placement().ring(after.epoch(), RingMembers.NONE), ReadGate.NEVER);
         } else if (after.hasApplied(self)) {
@@ -208,7 +223,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         }
     }
 
-    /** False when this node has lost its data or its settled list. Its report calls the move off, or it hears of the switch. */
+    /**
+     * False if this node has lost its data or its settled list. Its report then calls the move off, or it learns of the
+     * switch.
+     */
     private boolean hasAllSinceMoveBegan(Topology base) {
         String self = settings.self();
         return current.hasApplied(self)
@@ -216,14 +234,18 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                 : !Holdings.of(self, base, current).held().isEmpty();
     }
 
-    /** A switch gives this node keys that it has copied already, and so begins no transfer that would renew the actor. */
+    /**
+     * Processes a new switch. The keys that a switch assigns to this node have already been copied, so no transfer
+     * begins, and the actor must be renewed here instead.
+     */
     private void noteSwitch(Move underWayOrNull, Ring now) {
         Move last = current.layout().last();
         if (last == null || last.equals(switched)) {
             return;
         }
         switched = last;
-        // A node that starts on an empty disk hears of a switch that may be days old.
+        // Only for a move that this node saw running: a node that starts on an empty disk learns of a switch that may
+        // be days old.
         if (last.equals(underWayOrNull) && !last.leaving().isEmpty()) {
             readGate.trustLeavers(true);
             endOfTrust.cancel();
@@ -245,19 +267,24 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         run = null;
     }
 
-    /** @param base the list by which this node holds its ranges */
+    /**
+     * Starts pulling the ranges that this node lacks, or settles if it lacks none.
+     *
+     * @param base the list under which this node holds its ranges
+     */
     private void receive(Topology base, Topology after, Ring now) {
         Placement placement = now.placement();
         boolean hasLost = !base.knows(settings.self());
         Holdings holdings = Holdings.of(settings.self(), base, after);
         if (hasLost && holdings.sources().isEmpty() && after.joining().isEmpty()) {
-            // Alone, or about to hear who the members are: then it asks them, so the loss must not be forgotten yet.
-            // Joining nodes show that it is alone indeed, and they wait until it has settled.
+            // The node is either alone or about to learn the members. It would then ask them, so the loss must not be
+            // cleared yet. Joining nodes prove that it really is alone, and they wait until it has settled.
             return;
         }
         readGate.passOver(holdings.passedOver());
-        // Nobody takes the place of a leaver then, and of W replicas that have a write too few would be left: whoever
-        // stays takes over all that the others have, also of keys that it held throughout, and answers them meanwhile.
+        // With fewer than N nodes, no node replaces a leaver, so too few of a write's W replicas could remain. Each
+        // remaining node therefore pulls all that the others have, even for keys that it held throughout, and keeps
+        // serving those keys meanwhile.
         boolean unreplaced =
                 now.nodes().size() < Math.min(placement.n(), holdings.held().size());
         RingMembers complete = unreplaced ? RingMembers.NONE : holdings.held();
@@ -278,13 +305,13 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             stop();
             Ring held = placement.ring(after.epoch(), holdings.held());
             readGate.close(held, hasLost ? ReadGate.NEVER : base.epoch());
-            // This node may have held such keys before and have removed them. Under the same actor,
-            // its next write would replace its own earlier ones, which others still have.
+            // This node may have held and removed these keys before. Under the same actor, its next write would replace
+            // its own earlier writes, which other nodes still have.
             ports.renewActor().run();
             departedBefore = departed;
             pull(request, holdings.sources(), wanted, hasLost);
         } else {
-            // What a finished run still asks for in the background is as good as before while the members are the same.
+            // A finished run's background pulls remain valid as long as the members are the same.
             if (run != null && !(run.isReceived() && run.request().members().equals(now.members()))) {
                 endRun();
             }
@@ -292,17 +319,18 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         }
     }
 
-    /** This node is no member any more, and receives nothing. */
+    /** Handles this node's departure. It is no longer a member, and receives nothing. */
     private void go(Topology base, Topology after) {
         String self = settings.self();
         endRun();
         readGate.passOver(SkippedEpochs.byGoing(self, base, after));
-        // A list without this node tells the next start that its data is lost: if the node comes back, it asks for all.
+        // A list without this node tells the next start that its data is lost, so that it requests everything if it
+        // rejoins.
         settle(Holdings.wentLacking(self, base, after) ? settled.without(self) : after);
     }
 
     private void pull(TransferRequest request, List<Member> sources, KeyRanges wanted, boolean hasLost) {
-        // A node that lost data was one of the W itself.
+        // A node that lost data was itself one of the W replicas.
         int mayMiss = Math.max(0, w() - (hasLost ? 2 : 1));
         int needed = sources.isEmpty() ? 0 : Math.max(1, sources.size() - mayMiss);
         ports.listener()
@@ -317,7 +345,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             readGate.open(received);
             return received.equals(wanted);
         };
-        // A node that lost data has forgotten which purges it agreed to, and those who have left may hold the purged
+        // A node that lost data no longer knows which purges it agreed to, and departed nodes may still hold the purged
         // values.
         boolean avoidsDeparted = hasLost
                 && settings.retention().isLimited()
@@ -331,10 +359,12 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     }
 
     /**
-     * Who will do when those who left are silent. Each of the W replicas that have an acknowledged write is a member, or left its
-     * place to one, which has the write too once it holds all that the list in force gives it. One of these places may be this
-     * node's own. So W - 1 other members have the write when they all hold their ranges, and of all but W - 2 of them at least
-     * one does. With W = 1 there need be no other: then nobody but the one that left may have it.
+     * The members that can stand in for unresponsive departed nodes; null if there are none.
+     *
+     * <p>Each of the W replicas with an acknowledged write is either still a member or has a successor, which also has
+     * the write once it holds all its ranges under the current list. One of those W may be this node. So W - 1 other
+     * members have the write once they all hold their ranges, and any set of all but W - 2 of the members includes one
+     * of them. With W = 1 no other member need have the write, and the departed node may be its only holder.
      */
     private TransferRun.Sources successors(TransferRequest request, List<Member> sources) {
         List<Member> members =
@@ -349,8 +379,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     }
 
     /**
-     * Writes that so many replicas acknowledged must arrive. Where tombstones are purged, that includes all writes of a majority: a node
-     * on old files takes it for a sign of a purge if this one lacks such a write.
+     * The W for transfers: every write that this many replicas acknowledged must arrive. If tombstones are purged, that
+     * includes all writes to a majority, because a node on old files treats such a write's absence here as evidence of
+     * a purge.
      */
     private int w() {
         QuorumSpec spec = current.layout().quorumOr(configured);

@@ -7,11 +7,12 @@ import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
 
 /**
- * Keeps a node that is still receiving key ranges from answering reads of them: its "never heard of it" would count
- * against replicas that know better. Closed and opened on the coordinator's loop alone, asked from any thread.
+ * Keeps a node from serving reads of key ranges that it is still receiving. Its "not found" would otherwise count
+ * toward a quorum in place of a replica that has the key. Only the coordinator's event loop closes and opens the gate,
+ * but any thread may query it.
  */
 public final class ReadGate {
-    /** Instead of an epoch: this node lost its data. */
+    /** A placeholder for the settled epoch of a node that has lost its data. */
     static final long NEVER = -1;
 
     private final String self;
@@ -22,23 +23,25 @@ public final class ReadGate {
     private long generation;
 
     /**
-     * Replaced as a whole: a reader of one part after the other could see a gate that there never was.
+     * The gate's state. It is replaced as a whole, because a reader of separate fields could see a combination that
+     * never existed.
      *
-     * @param among the nodes of the ring by which this node held its keys before it began to receive; null with {@code held}
-     * @param held the keys that this node is known to hold; null when it holds all that it should
-     * @param settled epoch until which this node held all its keys, while it does not
-     * @param passedOver epochs of which this node may never have received what they gave it
-     * @param confirmed whether it is known if this node holds what it once acknowledged
+     * @param among the nodes of the ring under which this node held its keys before it began to receive; null if
+     *     {@code held} is null
+     * @param held the keys that this node is known to hold; null if it holds all that it should
+     * @param settled while this node lacks keys, the last epoch at which it held them all
+     * @param passedOver the epochs whose keys this node may never have received
+     * @param confirmed whether it has been determined if this node still holds what it once acknowledged
      */
     private record State(
             RingMembers among, KeyRanges held, long settled, SkippedEpochs passedOver, boolean confirmed) {}
 
     /**
-     * Which keys this node answers.
+     * The keys that this node serves.
      *
      * @param among see {@link io.kvorum.replication.HeldKeys}
-     * @param ranges null when the node holds all that it should
-     * @param generation grows whenever the node may have come to answer more keys than before
+     * @param ranges null if the node holds all that it should
+     * @param generation increases whenever the node may have begun to serve more keys than before
      */
     public record Held(RingMembers among, KeyRanges ranges, long generation) {}
 
@@ -47,9 +50,9 @@ public final class ReadGate {
     }
 
     /**
-     * Only keys of which this node is a replica on this ring are answered.
+     * Restricts reads to the keys that this node replicates on the given ring.
      *
-     * @param settled epoch of the last topology by which this node held all its keys, or {@link #NEVER}
+     * @param settled the epoch of the last topology under which this node held all its keys, or {@link #NEVER}
      */
     void close(Ring heldRing, long settled) {
         generation += state.held == null ? 0 : 1;
@@ -61,7 +64,7 @@ public final class ReadGate {
         state = new State(null, null, NEVER, state.passedOver, state.confirmed);
     }
 
-    /** These keys are answered too, while others are still being received. */
+    /** Also allows reads of the given ranges, while other ranges are still being received. */
     void open(KeyRanges received) {
         if (state.held != null && !received.minus(state.held).isEmpty()) {
             generation++;
@@ -69,7 +72,7 @@ public final class ReadGate {
         }
     }
 
-    /** A switch has given this node more keys, which it holds already. */
+    /** Notes that a switch has given this node more keys, which it already holds. */
     void gained() {
         generation++;
     }
@@ -78,17 +81,23 @@ public final class ReadGate {
         trustsLeavers = trusts;
     }
 
-    /** Whether a switch has just let nodes go, whose requests may still be under way. Their old records are taken, and none is purged. */
+    /**
+     * Whether a switch has just removed nodes whose requests may still be in flight. Meanwhile, their old records are
+     * accepted and nothing is purged.
+     */
     public boolean trustsLeavers() {
         return trustsLeavers;
     }
 
-    /** This node keeps siblings, and its files may hold some that the others have purged. */
+    /** Notes that this node keeps siblings, and that its files may hold siblings that the other nodes have purged. */
     public void guardSiblings() {
         guardsSiblings = true;
     }
 
-    /** Why this node must not write a key that has values, which the record would carry to other nodes unchecked; null when it may. */
+    /**
+     * Why this node must not write a key that has values; null if it may. The written record would carry those values
+     * to other nodes unchecked.
+     */
     public KvorumException writeRefusal() {
         return guardsSiblings && !state.confirmed
                 ? new KvorumException(
@@ -103,33 +112,33 @@ public final class ReadGate {
         return KeyRanges.NONE.equals(state.held);
     }
 
-    /** These are added to what was passed over before. */
+    /** Adds to the epochs that this node has skipped. */
     void passOver(SkippedEpochs epochs) {
         state = new State(state.among, state.held, state.settled, state.passedOver.with(epochs), state.confirmed);
     }
 
-    /** Nothing is answered before {@link #confirmed}. */
+    /** Blocks all reads until {@link #confirmed} is called. */
     public void unconfirmed() {
         state = new State(state.among, state.held, state.settled, state.passedOver, false);
     }
 
-    /** It is known now whether this node holds what it once acknowledged. */
+    /** Notes that it has been determined whether this node still holds what it once acknowledged. */
     public void confirmed() {
         state = new State(state.among, state.held, state.settled, state.passedOver, true);
     }
 
-    /** Whether some keys are not answered. */
+    /** Whether reads of at least some keys are refused. */
     public boolean isClosed() {
         State now = state;
         return now.held != null || !now.confirmed;
     }
 
-    /** Whether it is known if this node holds what it once acknowledged. */
+    /** Whether it has been determined if this node still holds what it once acknowledged. */
     public boolean isConfirmed() {
         return state.confirmed;
     }
 
-    /** What this node has of the keys that the changes of the member list up to this epoch gave it. */
+    /** How completely this node holds the keys that changes of the member list up to the given epoch assigned to it. */
     public TransferPage.State stateSince(long epoch) {
         State now = state;
         if (now.held != null && now.settled < epoch) {
@@ -138,7 +147,7 @@ public final class ReadGate {
         return now.passedOver.contains(epoch) ? TransferPage.State.PASSED_OVER : TransferPage.State.WHOLE;
     }
 
-    /** Why this node's state of the key is no answer to a quorum read; null when it is one. */
+    /** Why this node's record of the key must not count toward a quorum read; null if it may. */
     public KvorumException refusal(String key) {
         State now = state;
         if (!now.confirmed) {
@@ -151,9 +160,9 @@ public final class ReadGate {
     }
 
     /**
-     * Which keys this node answers; to be asked on the coordinator's loop.
+     * The keys that this node serves. Call this on the coordinator's event loop.
      *
-     * @throws KvorumException NOT_READY while it may answer reads of no key
+     * @throws KvorumException NOT_READY while the node may serve no reads at all
      */
     public Held held() {
         State now = state;

@@ -4,19 +4,21 @@ import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
 
 /**
- * Epochs that gave a node keys which it may never have received, because a later epoch gave them to somebody else first. A
- * node is given keys of others only when a member leaves; they go on to another node when one joins, or when this one leaves.
+ * A range of epochs that assigned keys to a node which it may never have received, because a later epoch reassigned
+ * them first. A node gains other nodes' keys only when a member leaves. It loses them again when another node joins, or
+ * when it leaves itself.
  *
- * @param from the first of them
- * @param to the last of them; there are none when it is before the first
+ * @param from the first skipped epoch
+ * @param to the last skipped epoch. The range is empty if this is less than {@code from}
  */
 record SkippedEpochs(long from, long to) {
     static final SkippedEpochs NOTHING = new SkippedEpochs(Long.MAX_VALUE, ReadGate.NEVER);
 
     /**
-     * What a node passes over that held all its keys at an epoch and receives next what the current topology gives it.
+     * The epochs that a node skips if it held all its keys at one epoch, and next receives the keys of the current
+     * topology.
      *
-     * @param settledEpoch that epoch, at least 0
+     * @param settledEpoch the epoch at which the node held all its keys, at least 0
      */
     static SkippedEpochs between(String self, long settledEpoch, Topology current) {
         long firstLeft = current.entries().stream()
@@ -32,7 +34,10 @@ record SkippedEpochs(long from, long to) {
         return lastCame < firstLeft ? NOTHING : new SkippedEpochs(firstLeft, lastCame - 1);
     }
 
-    /** What a node passes over that has gone: all since it was settled as a member, or all that there ever was. */
+    /**
+     * The epochs that a departed node skips: all since it was last settled as a member, or all epochs if its settled
+     * list lacks it.
+     */
     static SkippedEpochs byGoing(String self, Topology settled, Topology current) {
         return new SkippedEpochs(settled.isMember(self) ? settled.epoch() + 1 : 0, current.epoch());
     }
@@ -41,7 +46,7 @@ record SkippedEpochs(long from, long to) {
         return from <= epoch && epoch <= to;
     }
 
-    /** These and the other's, and what lies between. */
+    /** The smallest range that contains both this range and the other. */
     SkippedEpochs with(SkippedEpochs other) {
         return new SkippedEpochs(Math.min(from, other.from), Math.max(to, other.to));
     }

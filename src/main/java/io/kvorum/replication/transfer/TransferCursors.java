@@ -4,26 +4,30 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 
 /**
- * The cursors that a source hands out: its incarnation, its state, and the place in its walk. The state on the last page vouches for all
- * pages, so a walk is void once the source has restarted, found that it lost data, or received what it lacked.
+ * The cursors that a transfer's source hands out. Each contains the source's incarnation, its state, and the position
+ * in its scan. The state on the last page vouches for all pages, so a scan becomes invalid once the source restarts,
+ * detects a loss of data, or receives what it lacked.
  */
 public record TransferCursors(String incarnation, TransferPage.State state) {
     private static final String SEPARATOR = "/";
 
-    /** Whether it may be sent again after a failure. Before 0.4.0 it could then lead into another node's walk, after a restart. */
+    /**
+     * Whether the cursor may be sent again after a failure. A cursor from before 0.4.0 may not, because after a restart
+     * it could refer to another node's scan.
+     */
     static boolean isRepeatable(String cursorOrNull) {
         return cursorOrNull != null && cursorOrNull.contains(SEPARATOR);
     }
 
-    /** The cursor for a place in a walk; null for null. */
+    /** The cursor for a position in a scan; null if the position is null. */
     public String of(String place) {
         return place == null ? null : prefix() + place;
     }
 
     /**
-     * The place that a cursor names; null for null.
+     * The position that a cursor names; null if the cursor is null.
      *
-     * @throws KvorumException INVALID_REQUEST when it is not one of these cursors
+     * @throws KvorumException INVALID_REQUEST if the cursor is not from this incarnation and state
      */
     public String placeOf(String cursor) {
         if (cursor != null && !cursor.startsWith(prefix())) {
@@ -32,7 +36,7 @@ public record TransferCursors(String incarnation, TransferPage.State state) {
         return cursor == null ? null : cursor.substring(prefix().length());
     }
 
-    /** Tells the receiver to begin again. */
+    /** The failure that tells the receiver to start over. */
     public static KvorumException outdated() {
         return new KvorumException(
                 FailureCode.INVALID_REQUEST,

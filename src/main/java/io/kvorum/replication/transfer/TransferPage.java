@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Some of the records that a source holds for a node.
+ * One page of the records that a source holds for a receiving node.
  *
- * @param records their checksums have been verified
- * @param cursor asks for the next page; null when this is the last one
- * @param total records of all pages, known with the last one
- * @param state what the source's records are worth, known with the last one; null before
+ * @param records the records, whose checksums have been verified
+ * @param cursor requests the next page; null on the last page
+ * @param total the number of records in all pages; known only on the last page
+ * @param state how complete the source's records are; null except on the last page
  */
 public record TransferPage(List<Record> records, String cursor, long total, State state) {
-    /** Whether the source has all that it was ever given to hold, up to the epoch that it was asked for. */
+    /** Whether the source has all the keys that were ever assigned to it, up to the epoch in the request. */
     public enum State {
-        /** It has, or has handed it on. */
+        /** The source has all those keys, or has handed them over. */
         WHOLE,
-        /** It receives what it lacks. */
+        /** The source is still receiving keys that it lacks. */
         RECEIVING,
-        /** Some of it went on to another node before the source had received it, and it never will. */
+        /** Some keys were reassigned before the source had received them, so it never will. */
         PASSED_OVER;
 
         /** The name used in JSON, for example {@code passed_over}. */
@@ -27,7 +27,7 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** The state of that name; null when there is none. */
+        /** The state with the given name; null if there is none. */
         public static State ofWireName(String name) {
             for (State state : values()) {
                 if (state.wireName().equals(name)) {
@@ -42,7 +42,10 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
         records = List.copyOf(records);
     }
 
-    /** The same page from a source that may lack something for good, whatever it says itself. */
+    /**
+     * This page, marked as coming from a permanently incomplete source, regardless of the state that the source
+     * reported.
+     */
     public TransferPage passedOver() {
         return state == null ? this : new TransferPage(records, cursor, total, State.PASSED_OVER);
     }

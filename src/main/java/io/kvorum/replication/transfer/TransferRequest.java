@@ -5,23 +5,24 @@ import io.kvorum.ring.Placement;
 import io.kvorum.ring.RingMembers;
 
 /**
- * Which records a node asks for: those of the keys that it is a replica of on the ring of {@code members} and not on the
- * ring of {@code held}. Named by nodes and not by ranges, for every node computes the same rings from them.
+ * A request for the records of the keys that a node replicates on the ring of {@code members}, but not on the ring of
+ * {@code held}. It names nodes rather than ranges, because every node computes the same rings from them.
  *
- * @param node the node that asks
- * @param members the members in force
- * @param held those whose ring tells what the node holds already; empty when it holds nothing
- * @param since epoch up to which the sources must have settled to count, at least 0: of changes until then the node asks
- *     nobody who left by them
- * @param keys the ranges themselves, in a cluster that has had a move: the wire tells no zones of the rings. Null in any other
+ * @param node the requesting node
+ * @param members the current members
+ * @param held the nodes whose ring describes what the requesting node already holds; empty if it holds nothing
+ * @param since the epoch up to which a source must have settled to count, at least 0. The node does not ask nodes that
+ *     had left by then
+ * @param keys the ranges themselves if the cluster has had a move, because the wire format does not carry the rings'
+ *     zones; otherwise null
  */
 public record TransferRequest(String node, RingMembers members, RingMembers held, long since, KeyRanges keys) {
-    /** In a cluster that has never moved. */
+    /** Creates the request for a cluster that has never had a move. */
     public TransferRequest(String node, RingMembers members, RingMembers held, long since) {
         this(node, members, held, since, null);
     }
 
-    /** The keys that are asked for. */
+    /** The requested key ranges. */
     public KeyRanges ranges(Placement placement) {
         return keys != null ? keys : placement.rangesOf(node, members).minus(placement.rangesOf(node, held));
     }

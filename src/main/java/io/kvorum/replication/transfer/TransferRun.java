@@ -13,15 +13,17 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * One pull of key ranges from all sources side by side. Each source has one page under way, and is asked for the next
- * when that one is on this node's disk; a page that fails is asked for again after a backoff. The pull from a source begins anew only
- * when its cursor is void ({@link TransferCursors}).
+ * One pull of key ranges from all sources in parallel. Each source has one page in flight, and is asked for the next
+ * page once the previous page is on this node's disk. A failed page is requested again after a backoff. The pull from a
+ * source starts over only if its cursor is invalid ({@link TransferCursors}).
  *
- * <p>When only nodes are missing that have left and do not answer, the members are asked a second time: they may have received by
- * now all that those had. What they gave the first time may be older than that.
+ * <p>If only unresponsive departed nodes are missing, the members are asked a second time. By now they may have
+ * received everything that the departed nodes had, while their first delivery may predate that.
  */
 final class TransferRun {
-    /** About five minutes. A node that left and does not answer for so long is not coming back. */
+    /**
+     * About five minutes' worth of attempts. A departed node that does not respond for that long is not coming back.
+     */
     private static final int GIVE_UP_ATTEMPTS = 60;
 
     private final TransferRequest request;
@@ -33,7 +35,7 @@ final class TransferRun {
 
     private final Predicate<String> suffices;
 
-    /** Whether nodes that are no sources may have what the sources lack. */
+    /** Whether nodes other than the sources may have records that the sources lack. */
     private final boolean othersMayHaveMore;
     /** The second pull, from the successors; null before it begins. */
     private TransferRun instead;
@@ -49,18 +51,21 @@ final class TransferRun {
     private boolean received;
     private boolean stopped;
 
-    /** How far one source has come. */
+    /** The progress of the pull from one source. */
     private static final class Pull {
         private final Member lastKnown;
         private String cursor;
         private long count;
-        /** Those that cost no progress are forgiven with the next page, or a long pull would give up a source that answers. */
+        /**
+         * The failures so far. Failures that cost no progress are forgiven with the next page, or a long pull would
+         * give up on a source that does respond.
+         */
         private int failures;
 
         private int firstPages;
-        /** Whether it gave all that it has, which is not all that it will have. */
+        /** Whether the source has delivered all that it has, but is itself still receiving. */
         private boolean receiving;
-        /** Whether this source has left, and is asked only if the members cannot stand in for it. */
+        /** Whether the source has left, and is asked only if the members cannot stand in for it. */
         private boolean deferred;
 
         Pull(Member lastKnown) {
@@ -69,19 +74,23 @@ final class TransferRun {
     }
 
     /**
-     * Members of which enough must give: those that stand in for nodes which have left, or the sources of a move.
+     * A set of members of which enough must deliver: the stand-ins for departed nodes, or the sources of a move.
      *
-     * @param request of which only those count who hold all that the member list in force gives them
-     * @param needed how many of them must
+     * @param request a request under which a member counts only if it holds all its ranges under the current member
+     *     list
+     * @param needed how many of the members must deliver
      */
     record Sources(TransferRequest request, List<Member> members, int needed) {}
 
     /**
-     * @param needed sources that must have given everything, unless no other has more
-     * @param successors null when nobody can stand in for one that has left
-     * @param suffices told of each source that has given everything; says whether that is enough although fewer than {@code needed} have
-     * @param member where a node is asked now; null when it is no member any more
-     * @param whenReceived called once when so many have
+     * Creates the run without sending anything.
+     *
+     * @param needed how many sources must deliver everything, unless no other source has more
+     * @param successors null if no member can stand in for a departed node
+     * @param suffices called for each source that has delivered everything. Returns whether that is enough, even with
+     *     fewer than {@code needed} sources
+     * @param member looks up a node's current address; yields null if the node is no longer a member
+     * @param whenReceived called once, when enough sources have delivered
      */
     TransferRun(
             TransferRequest request,
@@ -103,7 +112,7 @@ final class TransferRun {
         sources.forEach(source -> pulls.put(source.id(), new Pull(source)));
     }
 
-    /** A pull in which only sources count that hold all their ranges. */
+    /** Creates a run in which a source counts only if it holds all its ranges. */
     TransferRun(Sources sources, RangeTransfer.Ports ports, Function<String, Member> member, Runnable whenReceived) {
         this.request = sources.request();
         this.needed = sources.needed();
@@ -120,22 +129,22 @@ final class TransferRun {
         return request;
     }
 
-    /** Whether enough sources have given everything; the others are still asked. */
+    /** Whether enough sources have delivered everything. The remaining sources are still asked. */
     boolean isReceived() {
         return received;
     }
 
-    /** Whether no source is asked any more. */
+    /** Whether the ranges have been received, and no source is still being asked. */
     boolean isOver() {
         return received && pulls.isEmpty();
     }
 
-    /** Whether a source is still asked that is no member any more. */
+    /** Whether a source that is no longer a member is still being asked. */
     boolean asksDeparted() {
         return pulls.keySet().stream().anyMatch(node -> member.apply(node) == null);
     }
 
-    /** The sources that have yet to give all that they have now. */
+    /** The sources that have yet to deliver all that they currently have. */
     Set<String> awaited() {
         Set<String> awaited = instead == null ? new TreeSet<>() : instead.awaited();
         pulls.values().stream()
@@ -144,7 +153,10 @@ final class TransferRun {
         return awaited;
     }
 
-    /** Whether a source was given up or passed over, so that this node may never get what that source acknowledged. */
+    /**
+     * Whether a source was abandoned or is permanently incomplete, so that this node may never get writes that the
+     * source acknowledged.
+     */
     boolean missesSource() {
         return missesSource;
     }
@@ -153,7 +165,9 @@ final class TransferRun {
         return instead == null ? records : records + instead.records;
     }
 
-    /** Leaves out the sources that have left, unless the successors turn out to lack something. To be called before {@link #start}. */
+    /**
+     * Skips the departed sources, unless their successors turn out to lack something. Call this before {@link #start}.
+     */
     void deferDeparted() {
         pulls.forEach((node, pull) -> pull.deferred = member.apply(node) == null);
     }
@@ -193,7 +207,10 @@ final class TransferRun {
                 .onComplete(page -> merged(pull, page), failure -> failed(pull, failure));
     }
 
-    /** A source has given everything only with its purge horizon, which explains the records that it no longer has. */
+    /**
+     * Merges a page. After the last page, also adopts the source's purge horizon, which accounts for the records that
+     * the source no longer has.
+     */
     private Future<Void> take(Member source, TransferPage page) {
         Future<Void> merged = ports.merge().apply(page.records());
         return page.cursor() == null
@@ -258,7 +275,10 @@ final class TransferRun {
         endWhenReceived();
     }
 
-    /** When nobody is silent, those who are not whole need not be waited for: nobody has more than was given. */
+    /**
+     * Ends the run if enough sources have delivered. If all sources have responded, incomplete ones need not be
+     * awaited, because no node has more than was delivered.
+     */
     private void endWhenReceived() {
         if (stopped || received) {
             return;
@@ -282,7 +302,7 @@ final class TransferRun {
         whenReceived.run();
     }
 
-    /** Whether enough members have given what they have, and no one that has left answers. */
+    /** Whether enough members have delivered what they have, and no departed node responds. */
     private boolean onlyDepartedAreSilent() {
         List<Pull> departed = pulls.values().stream()
                 .filter(pull -> member.apply(pull.lastKnown.id()) == null)
