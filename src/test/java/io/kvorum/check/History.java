@@ -213,6 +213,11 @@ public final class History {
         });
     }
 
+    /** A former replica of the key is relieved of it, because these replicas hold all that it had. Only their disks count from now on. */
+    public synchronized void handedOver(String key, String node, List<String> replicas) {
+        key(key).handedOver(node, replicas);
+    }
+
     /**
      * The key was deleted at that time, and the nodes may forget that it ever was there.
      *

@@ -255,6 +255,24 @@ class HistoryTest {
     }
 
     @Test
+    void write_that_was_handed_over_is_excused_only_when_all_new_replicas_lose_their_disks() {
+        List<String> replicas = List.of("node2", "node3");
+        for (History history : List.of(lww, siblings)) {
+            history.write("k", "one", NOTHING, 2).acknowledged(clock(1, 0), at(10), List.of("node1", "node2"), false);
+            history.handedOver("k", "node1", replicas);
+            history.lostDisk("node2", 2);
+        }
+        lww.lostDisk("node3", 2);
+        siblings.lostDisk("node1", 2);
+
+        lww.ended("k", Seen.NOTHING, replicas, THREE);
+        siblings.ended("k", Seen.NOTHING, replicas, THREE);
+
+        lww.verify();
+        assertBroken(siblings, Promise.NO_ACKNOWLEDGED_WRITE_LOST);
+    }
+
+    @Test
     void disk_that_was_lost_before_the_acknowledgement_came_does_not_hold_the_write() {
         History.Write write = lww.write("k", "one", NOTHING, 1);
         lww.lostDisk("node1", 2);

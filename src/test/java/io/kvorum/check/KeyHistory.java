@@ -109,6 +109,11 @@ final class KeyHistory {
         acknowledged.forEach(operation -> operation.lost(node, comesBackFrom));
     }
 
+    /** See {@link History#handedOver}. */
+    void handedOver(String node, List<String> replicas) {
+        acknowledged.forEach(operation -> operation.handedOver(node, replicas));
+    }
+
     /** Every replica has told what it holds: what is held anywhere is held everywhere. */
     void broughtTogether(List<String> replicas) {
         for (Operation operation : acknowledged) {

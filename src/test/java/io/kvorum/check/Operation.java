@@ -3,6 +3,7 @@ package io.kvorum.check;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.VectorClock;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One write or delete of a client, from its call to what became of it. */
 final class Operation {
@@ -58,6 +59,15 @@ final class Operation {
         if (holders.contains(node)) {
             holders = holders.stream().filter(holder -> !holder.equals(node)).toList();
             weakened |= w < comesBackFrom;
+        }
+    }
+
+    /** See {@link History#handedOver}. */
+    void handedOver(String node, List<String> replicas) {
+        if (holders.contains(node)) {
+            holders = Stream.concat(holders.stream().filter(holder -> !holder.equals(node)), replicas.stream())
+                    .distinct()
+                    .toList();
         }
     }
 

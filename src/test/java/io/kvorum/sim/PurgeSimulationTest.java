@@ -41,6 +41,16 @@ class PurgeSimulationTest {
         Stream.of(Rollback.Extent.values()).forEach(extent -> coverage.requireAll("rollback of " + extent));
     }
 
+    /** A replica leaves, and then both remaining disks with its write go back to before that write. */
+    @Test
+    @Tag("long")
+    void node_that_has_left_and_handed_over_is_no_holder_of_a_write() {
+        long seed = 771204222;
+        Simulation.runPurging(seed, Tuning.draw(seed), null)
+                .coverage()
+                .requireAll("node let go", "rollback of SEVERAL");
+    }
+
     /** Full replicas refuse a record of {@link LaterWrites} for longer than tombstones are kept. */
     @Test
     @Tag("long")

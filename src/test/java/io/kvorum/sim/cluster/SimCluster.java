@@ -34,6 +34,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -311,8 +312,23 @@ public final class SimCluster implements SimWire.WireSpy {
         }
     }
 
+    /** Once all members have received their ranges, nobody asks a node that has left, and the operator may wipe it. */
+    private void relieveDepartedNodes() {
+        SimProcess newest = running().stream()
+                .map(SimNode::process)
+                .filter(process -> process != null && process.topology() != null)
+                .max(Comparator.comparingLong(process -> process.topology().epoch()))
+                .orElse(null);
+        if (newest != null && newest.topology().settledAt() >= newest.topology().lastChange()) {
+            for (String departed : newest.topology().departed()) {
+                history.keys().forEach(key -> history.handedOver(key, departed, newest.replicasOf(key)));
+            }
+        }
+    }
+
     /** A node's disk lost what it held, and perhaps was the only one that knew who had left. */
     void lostDisk(String id, boolean unnoticed) {
+        relieveDepartedNodes();
         history.lostDisk(id, unnoticed ? History.NOTHING : judgedQuorum().w());
         lostVotes.lostDisk(id);
         lostDisks.lost(node(id));
@@ -470,8 +486,11 @@ public final class SimCluster implements SimWire.WireSpy {
         return lostDisks;
     }
 
-    /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
-    void askedInside(BusMessage<?> question) {
+    /** What shows in no call between nodes: cleanup, values that are set aside, and the purge of a member that a move has left alone. */
+    void askedInside(SimNode node, BusMessage<?> question) {
+        if (question instanceof StorageMessages.Remove remove && hasHistory(remove.key())) {
+            history.handedOver(remove.key(), node.id(), node.process().replicasOf(remove.key()));
+        }
         if (question instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
                     .values()

@@ -153,7 +153,7 @@ public final class SimNode {
         build = allowed(nextBuild);
         SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::broken);
-        bus.onQuestion(cluster::askedInside);
+        bus.onQuestion(message -> cluster.askedInside(this, message));
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
         SimListener listener = new SimListener(
                 id,
