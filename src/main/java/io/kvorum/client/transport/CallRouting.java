@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.failover.EndpointStats;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.RetryReason;
 import io.kvorum.client.http.Payload;
@@ -11,43 +12,80 @@ import io.kvorum.client.http.Payload.Policy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decides for one {@link RetryingCall} which endpoint is next, when to hedge, what a retry costs, and what the call has shown of its endpoints. */
+/**
+ * The retry and hedge decisions for one {@link RetryingCall}: which endpoint is next, when an attempt is overdue, whether another round is
+ * worthwhile, and what a retry costs. A round tries each endpoint once. When the call ends, its attempts update the endpoints' health.
+ */
 final class CallRouting {
     private static final int MAX_OPEN_ATTEMPTS = 3;
     /** Larger payloads say little about an endpoint's usual latency. */
     private static final long MAX_SAMPLED_EXTRA_MILLIS = 50;
 
+    /** How long transient refusals are retried. A refusal that lasts longer is an outage, which the application should learn of soon. */
+    private static final long PASSING_MILLIS = 1_000;
+
     private final HttpTransport transport;
     private final Endpoints endpoints;
     private final Payload<?> payload;
     private final List<Endpoint> preferred;
-    private final List<? extends AttemptState> attempts;
+    private final PendingCall<?> pending;
     private final List<Endpoint> untried;
     private int round = 1;
     private boolean paidForOutage;
 
-    /** @param attempts the list that the exchange keeps */
-    CallRouting(
-            HttpTransport transport,
-            Payload<?> payload,
-            List<Endpoint> preferred,
-            List<? extends AttemptState> attempts) {
+    /** Until when refusals are retried, counted from the start of the call; 0 before the first transient refusal. */
+    private long retryUntilMillis;
+
+    CallRouting(HttpTransport transport, Payload<?> payload, List<Endpoint> preferred, PendingCall<?> pending) {
         this.transport = transport;
         this.endpoints = transport.endpoints();
         this.payload = payload;
         this.preferred = preferred;
-        this.attempts = attempts;
+        this.pending = pending;
         this.untried = new ArrayList<>(preferred);
     }
 
-    /** A round tries each endpoint once; the first is 1. */
-    int round() {
-        return round;
+    /** Makes the endpoints eligible for another round, and returns how many rounds have ended. */
+    int endRound() {
+        pending.attempts.removeIf(attempt -> !attempt.open && attempt.held == null);
+        untried.addAll(idleEndpoints());
+        return round++;
     }
 
-    void beginRound() {
-        round++;
-        untried.addAll(idleEndpoints());
+    /** Whether the call should give up instead of trying another endpoint. The first round is always completed. */
+    boolean isExhausted(CallAttempt lastSent) {
+        return untried.isEmpty()
+                ? round >= transport.maxRounds() || !deservesRound(lastSent)
+                : round > 1 && !deservesRound(lastSent);
+    }
+
+    /**
+     * Whether endpoints that have already been tried are worth trying again.
+     *
+     * @param lastSent null if no attempt has been sent
+     */
+    boolean deservesRound(CallAttempt lastSent) {
+        // An attempt that the deadline cuts off would turn a definite failure into an unknown outcome.
+        boolean hasTime = pending.remainingMillis()
+                > Math.max(EndpointStats.MIN_PATIENCE_MILLIS, lastSent == null ? 0 : lastSent.tookMillis);
+        return payload.policy() != Policy.ONCE
+                && (payload.isInDoubt() || (hasTime && pending.elapsedMillis() < retryUntilMillis));
+    }
+
+    /** Sets how long the call keeps retrying, given the reason why an attempt has just failed. */
+    void refused(RetryReason reason) {
+        if (reason == RetryReason.STARTING || (reason.mayPass() && payload.policy() == Policy.INSIST)) {
+            retryUntilMillis = pending.timeoutMillis;
+        } else if (reason.mayPass() && retryUntilMillis == 0) {
+            retryUntilMillis = pending.elapsedMillis() + PASSING_MILLIS;
+        }
+    }
+
+    /** Whether to wait for the retry budget to refill. If all nodes are full or overloaded, the application should be told at once. */
+    boolean isWorthWaitingFor(Endpoint target, RetryReason reason, CallAttempt lastSent) {
+        boolean isGeneral = endpoints.stats(target).hasRefusedLately(HttpTransport.nanoTime());
+        boolean mayPass = reason.mayPass() && reason != RetryReason.OVERLOADED;
+        return !isGeneral || payload.isInDoubt() || (mayPass && deservesRound(lastSent));
     }
 
     void tried(Endpoint endpoint) {
@@ -67,19 +105,19 @@ final class CallRouting {
     /** Those without an open attempt; all if there are none. */
     private List<Endpoint> idleEndpoints() {
         List<Endpoint> idle = new ArrayList<>(preferred);
-        attempts.stream().filter(attempt -> attempt.open).forEach(attempt -> idle.remove(attempt.endpoint));
+        pending.attempts.stream().filter(attempt -> attempt.open).forEach(attempt -> idle.remove(attempt.endpoint));
         return idle.isEmpty() ? preferred : idle;
     }
 
     long openAttempts() {
-        return attempts.stream().filter(attempt -> attempt.open).count();
+        return pending.attempts.stream().filter(attempt -> attempt.open).count();
     }
 
     boolean mayHedge() {
         return payload.canRepeat() && payload.delayMillis() == 0 && openAttempts() < MAX_OPEN_ATTEMPTS;
     }
 
-    boolean isOverdue(AttemptState attempt, Endpoint target, long elapsedMillis, long remainingMillis) {
+    boolean isOverdue(CallAttempt attempt, Endpoint target) {
         long age = attempt.ageMillis() - attempt.uploadMillis;
         if (attempt.download == null) {
             // The response may be queuing behind another.
@@ -91,7 +129,7 @@ final class CallRouting {
         }
         long patience = endpoints.stats(target).patienceMillis(payload.isWrite()) + payload.extraMillis();
         // Several healthy endpoints that keep a call waiting suggest that the call itself is slow.
-        long unexplained = attempts.stream()
+        long unexplained = pending.attempts.stream()
                 .filter(each -> each.open && !endpoints.isInTrouble(each.endpoint))
                 .count();
         // Asking an endpoint again helps only against a dead connection, or behind a load balancer.
@@ -100,11 +138,11 @@ final class CallRouting {
             return age >= Math.min(patience, attempt.share);
         }
         // The hedge makes this attempt worthless, so it must have time to take much longer.
-        return age >= patience * 3 / 2 && 2 * elapsedMillis < remainingMillis;
+        return age >= patience * 3 / 2 && 2 * pending.elapsedMillis() < pending.remainingMillis();
     }
 
     /** Whether the budget allows an attempt at the target after this one. */
-    boolean pay(AttemptState source, Endpoint target, RetryReason retryReason) {
+    boolean pay(CallAttempt source, Endpoint target, RetryReason retryReason) {
         boolean isFailover = endpoints.isBetter(target, source.endpoint);
         if (retryReason == RetryReason.UNSENT
                 || payload.policy() == Policy.ONCE
@@ -121,7 +159,7 @@ final class CallRouting {
     }
 
     /** Compares the attempt that got the call's result with the others. */
-    void learnFrom(AttemptState winner) {
+    void learnFrom(CallAttempt winner) {
         endpoints.answered(winner.endpoint, winner.sinceNanos);
         if (payload.policy() == Policy.ONCE) {
             return;
@@ -134,7 +172,7 @@ final class CallRouting {
                 transport.budget().recovered();
             }
         }
-        for (AttemptState other : attempts) {
+        for (CallAttempt other : pending.attempts) {
             boolean wasRefused = round == 1 && other.retryReason != null && other.retryReason != RetryReason.UNSENT;
             boolean wasOvertaken = other.open && other.ageMillis() > 3 * winner.tookMillis;
             if ((wasRefused || wasOvertaken) && !other.endpoint.equals(winner.endpoint)) {

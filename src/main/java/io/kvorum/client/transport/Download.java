@@ -2,6 +2,9 @@ package io.kvorum.client.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
+
 /** How the body of one response is arriving. A hedge would only take half of the line from a body that keeps coming. Used on one context. */
 final class Download {
     /** Long enough for TCP to send a lost packet again twice. */
@@ -13,7 +16,7 @@ final class Download {
     private static final long SLOW_NANOS = MILLISECONDS.toNanos(50);
     private static final int LARGE_BYTES = 16 * 1024;
 
-    private final long length;
+    final long length;
     private final long begunNanos;
     private long lastNanos;
     private long bytes;
@@ -23,6 +26,12 @@ final class Download {
         this.length = length;
         this.begunNanos = nowNanos;
         this.lastNanos = nowNanos;
+    }
+
+    static Download of(HttpClientResponse response) {
+        // The HTTP decoder has already rejected a length that is not a number.
+        String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return new Download(declared == null ? 0 : Long.parseLong(declared.strip()), HttpTransport.nanoTime());
     }
 
     void arrived(int more, long nowNanos) {

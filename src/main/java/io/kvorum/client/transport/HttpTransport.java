@@ -42,7 +42,6 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -62,9 +61,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The connections of one client, shared by all its requests; each request is an {@link RetryingCall}. */
@@ -202,8 +199,7 @@ public final class HttpTransport {
      * @param timeout null for the client's default, and then the node's default deadline applies too
      */
     public <T> Future<T> send(HttpCall<T> call, Duration timeout) {
-        return send(
-                new SinglePayload<>(call, Payload.Policy.ONCE), timeout, timeout != null ? timeout : options.timeout());
+        return send(new SinglePayload<>(call, Payload.Policy.ONCE), timeout, patience(timeout));
     }
 
     /**
@@ -213,20 +209,18 @@ public final class HttpTransport {
      * @param patience that the client has
      */
     public <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience) {
-        return send(call, timeout, patience, null);
+        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, endpoints.inOrder()));
     }
 
     /** Sends a read that a node may hold for so long, on top of its timeout. */
     public <T> Future<T> longPoll(HttpCall<T> call, Duration timeout, long waitMillis) {
-        return send(
-                new SinglePayload<>(call, Payload.Policy.ONCE),
-                timeout,
-                timeout != null ? timeout : options.timeout(),
-                waitMillis);
+        Payload<T> read = new SinglePayload<>(call, Payload.Policy.ONCE);
+        Duration patience = patience(timeout);
+        return start(new RetryingCall<>(this, read, timers, timeout, patience, waitMillis, endpoints.inOrder()));
     }
 
-    private <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience, Long waitMillis) {
-        return start(new RetryingCall<>(this, call, timers, timeout, patience, waitMillis, endpoints.inOrder()));
+    private Duration patience(Duration timeout) {
+        return timeout != null ? timeout : options.timeout();
     }
 
     /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
@@ -238,21 +232,21 @@ public final class HttpTransport {
                 fitsBatch ? HttpRequests.lazily(request, reader) : LazyCall.of(HttpRequests.of(request, reader));
         Payload<T> call = new SinglePayload<>(lazy, request, writeIds);
         Duration timeout = request.timeout();
-        Duration patience = timeout != null ? timeout : options.timeout();
+        Duration patience = patience(timeout);
         if (batchContext == null) {
             Future<T> result = start(new RetryingCall<>(this, call, timers, timeout, patience, null, byKey(request)));
             return routing == null ? result : result.andThen(ended -> readRuns.saw(ended.result()));
         }
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
-        Supplier<Future<T>> exchanged = () -> {
-            List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
-            return new RetryingCall<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
-                    .startInOutboxes(request, fitsBatch);
-        };
-        // Inside of compose, so that the caller hears of whatever is thrown.
-        batchContext.runOnContext(
-                v -> Future.succeededFuture().compose(now -> exchanged.get()).onComplete(result -> {
+        // The call is started inside compose, so that the caller is told of any exception.
+        batchContext.runOnContext(v -> Future.succeededFuture()
+                .compose(now -> {
+                    List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
+                    return new RetryingCall<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
+                            .startInOutboxes(request, fitsBatch);
+                })
+                .onComplete(result -> {
                     readRuns.saw(result.result());
                     readSizes.saw(result.result());
                     caller.runOnContext(back -> told.handle(result));
@@ -280,24 +274,18 @@ public final class HttpTransport {
 
     /** Sends a request to this endpoint and to no other. */
     <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
-        return start(new RetryingCall<>(
-                this,
-                new SinglePayload<>(call, Payload.Policy.ONCE),
-                timers,
-                null,
-                options.timeout(),
-                null,
-                List.of(endpoint)));
+        Payload<T> once = new SinglePayload<>(call, Payload.Policy.ONCE);
+        return start(new RetryingCall<>(this, once, timers, null, options.timeout(), null, List.of(endpoint)));
     }
 
-    private <T> Future<T> start(RetryingCall<T> exchange) {
+    private <T> Future<T> start(RetryingCall<T> call) {
         Context context = vertx.getOrCreateContext();
         if (context == Vertx.currentContext()) {
-            exchange.start();
+            call.start();
         } else {
-            context.runOnContext(v -> exchange.start());
+            context.runOnContext(v -> call.start());
         }
-        return exchange.result();
+        return call.result();
     }
 
     public Outboxes outboxes() {
@@ -387,20 +375,11 @@ public final class HttpTransport {
         return header == null ? request : request.putHeader("Authorization", header);
     }
 
-    /**
-     * Reads an answer to its end, within this client's limit.
-     *
-     * @param begun is given the progress of the body
-     */
+    /** Reads a response to its end, within this client's size limit, and records the progress in {@code download}. */
     Future<HttpCall.Answer> wholeAnswer(
-            Endpoint endpoint, HttpClientResponse response, String requestId, Consumer<Download> begun) {
+            Endpoint endpoint, HttpClientResponse response, String requestId, Download download) {
         Promise<HttpCall.Answer> whole = Promise.promise();
-        // The decoder refuses a length that is no number.
-        String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
-        long length = declared == null ? 0 : Long.parseLong(declared.strip());
-        Buffer body = Buffer.buffer((int) Math.min(length, MAX_RESERVED_BYTES));
-        Download download = new Download(length, nanoTime());
-        begun.accept(download);
+        Buffer body = Buffer.buffer((int) Math.min(download.length, MAX_RESERVED_BYTES));
         response.exceptionHandler(whole::tryFail);
         response.handler(chunk -> {
             arrived(endpoint, download, chunk.length());

@@ -135,7 +135,7 @@ final class SharedBatch {
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport
-                                .wholeAnswer(endpoint, response, requestId, refusal -> {})
+                                .wholeAnswer(endpoint, response, requestId, Download.of(response))
                                 .onSuccess(this::answeredAsWhole)
                                 .mapEmpty());
     }

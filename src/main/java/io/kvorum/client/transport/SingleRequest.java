@@ -10,54 +10,52 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
- * One call as an HTTP request of its own, as {@link SharedBatch} is for many. What its answer or failure means is left to the call's
- * {@link RetryingCall}.
- *
- * @param waitMillis how long the node may hold it; null unless it is a long poll
- * @param responding is given the progress of the response once that has begun
+ * The HTTP request of an attempt that is sent alone; {@link SharedBatch} is its counterpart for many calls. The {@link RetryingCall}
+ * decides what the response or failure means.
  */
 record SingleRequest(
-        HttpTransport transport,
-        Endpoint endpoint,
-        Payload<?> payload,
-        String requestId,
-        Long waitMillis,
-        Consumer<Download> responding) {
+        HttpTransport transport, CallAttempt attempt, Payload<?> payload, String requestId, boolean isLongPoll) {
     /**
-     * Sends the request and reads its whole answer. Throws when the client is closed or the request cannot be built.
+     * Sends the request and reads the whole response. Throws if the client is closed or the request cannot be built.
      *
      * @param nodeDeadline null for the node's default
-     * @param connectMillis limits the wait for a free connection too; opening one has the client's own shorter limit
-     * @param connected gets the request once it has a connection, and gives it back if it is still to be sent
      */
-    Future<HttpCall.Answer> send(
-            Long nodeDeadline, long connectMillis, Function<HttpClientRequest, Future<HttpClientRequest>> connected) {
+    Future<HttpCall.Answer> send(Long nodeDeadline) {
         HttpCall<?> call = payload.head();
-        String uri = (waitMillis == null ? call : call.waiting(waitMillis)).uri(endpoint, nodeDeadline);
+        Endpoint endpoint = attempt.endpoint;
+        String uri = (isLongPoll ? call.waiting(attempt.heldMillis) : call).uri(endpoint, nodeDeadline);
+        // This timeout also limits the wait for a free connection. Opening one has the client's own, shorter limit.
         RequestOptions options = transport
                 .requestOptions(endpoint, call.method(), uri, requestId)
-                .setConnectTimeout(connectMillis);
+                .setConnectTimeout(attempt.patienceMillis());
         call.headers().forEach(options::putHeader);
-        Future<HttpCall.Answer> answer = send(options, connected);
-        return waitMillis == null ? transport.countPooled(endpoint, answer) : answer;
+        Future<HttpCall.Answer> answer = call.isHot() ? connect(options).compose(this::sendOn) : byWebClient(options);
+        return isLongPoll ? answer : transport.countPooled(endpoint, answer);
     }
 
-    private Future<HttpCall.Answer> send(
-            RequestOptions options, Function<HttpClientRequest, Future<HttpClientRequest>> connected) {
-        if (payload.head().isHot()) {
-            return connect(options).compose(connected).compose(this::sendOn);
-        }
+    private Future<HttpCall.Answer> byWebClient(RequestOptions options) {
         long begunNanos = HttpTransport.nanoTime();
-        return transport
-                .byWebClient(asked -> connect(asked).compose(connected), options, payload.body())
-                .map(response -> {
-                    transport.heard(endpoint, response.headers(), begunNanos);
-                    return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
-                });
+        return transport.byWebClient(this::connect, options, payload.body()).map(response -> {
+            transport.heard(attempt.endpoint, response.headers(), begunNanos);
+            return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
+        });
+    }
+
+    private Future<HttpClientRequest> connect(RequestOptions options) {
+        Endpoint endpoint = attempt.endpoint;
+        return (isLongPoll ? transport.longRequest(endpoint, options) : transport.request(endpoint, options))
+                .compose(this::connected);
+    }
+
+    /** Marks the attempt as sent now that it has a connection, or releases the connection if the attempt has ended meanwhile. */
+    private Future<HttpClientRequest> connected(HttpClientRequest request) {
+        if (!attempt.open) {
+            request.reset();
+            return Future.failedFuture("The attempt was abandoned");
+        }
+        return Future.succeededFuture(withFields(request, attempt.markSent(payload.bytes(), request::reset)));
     }
 
     private Future<HttpCall.Answer> sendOn(HttpClientRequest request) {
@@ -66,13 +64,14 @@ record SingleRequest(
         Future<HttpClientResponse> head =
                 body == null ? request.send() : transport.uploads().follow(body.length(), request.send(body));
         return head.compose(response -> {
-            transport.heard(endpoint, response, sentNanos);
-            return transport.wholeAnswer(endpoint, response, requestId, responding);
+            transport.heard(attempt.endpoint, response, sentNanos);
+            attempt.download = Download.of(response);
+            return transport.wholeAnswer(attempt.endpoint, response, requestId, attempt.download);
         });
     }
 
     /** Adds the fields of an attempt to the query. They need no encoding. */
-    static HttpClientRequest withFields(HttpClientRequest request, io.kvorum.request.RequestOptions fields) {
+    private static HttpClientRequest withFields(HttpClientRequest request, io.kvorum.request.RequestOptions fields) {
         if (fields.isEmpty()) {
             return request;
         }
@@ -83,9 +82,5 @@ record SingleRequest(
             separator = '&';
         }
         return request.setURI(uri.toString());
-    }
-
-    private Future<HttpClientRequest> connect(RequestOptions options) {
-        return waitMillis == null ? transport.request(endpoint, options) : transport.longRequest(endpoint, options);
     }
 }
