@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the coordinator and the wire to the other nodes; serves {@link CoordinatorMessages}. The coordinator begins once the node
- * has found its cluster.
+ * The verticle that runs the home loop's coordinator and its connections to other nodes, and serves
+ * {@link CoordinatorMessages}. The coordinator starts once the node has found its cluster.
  */
 final class CoordinatorVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorVerticle.class);
@@ -61,7 +61,9 @@ final class CoordinatorVerticle extends VerticleBase {
     private boolean stopping;
 
     /**
-     * @param fronts are deployed, and begin to coordinate when this one does
+     * Creates the verticle.
+     *
+     * @param fronts the front verticles, already deployed. They start to coordinate when this verticle does
      * @see CoordinatorService
      */
     CoordinatorVerticle(
@@ -101,10 +103,11 @@ final class CoordinatorVerticle extends VerticleBase {
     }
 
     /**
-     * Finds the node's cluster, and takes clients' requests from then on.
+     * Finds the node's cluster, and then accepts client requests.
      *
-     * @param failed told when the node must not go on although the result has completed
-     * @return completes when that is done, or waits for others that may start only once this node is ready
+     * @param failed called if startup fails after the returned future has already completed
+     * @return completes when the node accepts requests, or earlier if it is waiting for nodes that may start only once
+     *     it reports ready
      */
     Future<Void> open(Consumer<Throwable> failed) {
         Promise<Void> ready = Promise.promise();
@@ -177,26 +180,28 @@ final class CoordinatorVerticle extends VerticleBase {
         return fronts.stream().map(FrontVerticle::service).mapToInt(count).sum();
     }
 
-    /** Looks for no cluster any more: a start that is under way fails. Callable from any thread. */
+    /** Stops discovery, which fails a start in progress. Callable from any thread. */
     void giveUp() {
         if (discovery != null) {
             context.runOnContext(now -> discovery.stop());
         }
     }
 
-    /** Takes no more clients' requests, for the node cannot go on. Callable from any thread once this is deployed. */
+    /** Refuses further client requests, because the node cannot continue. Callable from any thread after deployment. */
     void shut() {
         if (service != null) {
             context.runOnContext(now -> service.members().startup().shut());
         }
     }
 
-    /** Finishes the requests that came over the event bus, for which it needs the other nodes, and closes. */
+    /**
+     * Finishes the requests that arrived over the event bus, and only then closes the peer connections that they need.
+     */
     @Override
     public Future<?> stop() {
         stopping = true;
         discovery.stop();
-        // First, because the followers' last mark needs the coordinator.
+        // End the watches first, because their final mark needs the coordinator.
         return routes.endFollowers().compose(ended -> close());
     }
 

@@ -14,19 +14,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loops of a node, and which verticle runs on which. The home loop has the store, the members and all rounds. Each front loop
- * has an HTTP server and a coordinator of plain requests. Placement is a matter of speed only: every verticle is right on any loop.
+ * The assignment of a node's verticles to event loops. The home loop runs the store, membership and all Paxos rounds.
+ * Each front loop runs an HTTP server and a coordinator for plain requests. Placement affects only speed: every
+ * verticle is correct on any loop.
  */
 public final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
 
-    /** With fewer, a hop between threads costs more than another loop adds. */
+    /** With fewer front loops, the hops between threads cost more than the extra loop gains. */
     private static final int MIN_FRONT_LOOPS = 2;
 
-    /** Beyond this the home loop is the limit. */
+    /** With more front loops, the home loop is the bottleneck. */
     private static final int MAX_FRONT_LOOPS = 8;
 
-    /** Each loop keeps buffers off the heap. A small container on a large host has no room for those of eight. */
+    /**
+     * Each loop keeps off-heap buffers. A small container on a large host lacks the memory for eight loops' buffers.
+     */
     private static final long HEAP_BYTES_PER_FRONT_LOOP = 256L << 20;
 
     private final Vertx vertx;
@@ -35,7 +38,11 @@ public final class EventLoops {
     private final int count;
     private final int home;
 
-    /** @param count loops that the node is to use; in a smaller pool, some of them are the same */
+    /**
+     * Chooses the home loop.
+     *
+     * @param count the number of loops to use. If Vert.x has fewer, some of them share a thread
+     */
     EventLoops(Vertx vertx, int count) {
         this.vertx = vertx;
         this.group = VertxNetty.eventLoops(vertx);
@@ -51,7 +58,10 @@ public final class EventLoops {
         }
     }
 
-    /** For a node that has a process of its own. Half of the processors are left to the kernel, the disk, the log and the collector. */
+    /**
+     * Returns the default number of loops for a node that has its own process. Half of the processors are left for the
+     * kernel, disk I/O, the log and garbage collection.
+     */
     public static int suitedTo(int processors, long heapBytes) {
         int fronts = (int) Math.min(Math.min(MAX_FRONT_LOOPS, processors / 2), heapBytes / HEAP_BYTES_PER_FRONT_LOOP);
         return fronts < MIN_FRONT_LOOPS ? 1 : 1 + fronts;
@@ -72,8 +82,8 @@ public final class EventLoops {
     }
 
     /**
-     * Deploys a verticle on one of the loops. Vert.x has no option for that. It deals out its loops round-robin, so those before the wanted
-     * one are skipped.
+     * Deploys a verticle on the given loop. Vert.x has no option for that, but it assigns loops round-robin, so this
+     * method advances the rotation until the wanted loop is next.
      */
     Future<String> deploy(VerticleBase verticle, int loop) {
         if (count > 1) {

@@ -10,7 +10,10 @@ import io.kvorum.replication.ReplicationListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-/** Owns the coordinator of one front loop and its wire to the other nodes; serves the reads and writes of that loop's HTTP server. */
+/**
+ * The verticle that runs one front loop's coordinator and its connections to other nodes. It serves the reads and
+ * writes of that loop's HTTP server.
+ */
 final class FrontVerticle extends VerticleBase {
     private final int number;
     private final LoopPorts.Shared shared;
@@ -19,10 +22,10 @@ final class FrontVerticle extends VerticleBase {
     private LoopPorts loop;
     private HomeLoop home;
     private Bus.Registration requests;
-    /** Null until the home loop's coordinator has begun. */
+    /** Null until the home loop's coordinator has started. */
     private volatile FrontService service;
 
-    /** @param number of the front loop, from 1 on */
+    /** Creates the verticle for the front loop with this number, counted from 1. */
     FrontVerticle(int number, LoopPorts.Shared shared, NodeView view, ReplicationListener listener) {
         this.number = number;
         this.shared = shared;
@@ -38,14 +41,14 @@ final class FrontVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    /** Coordinates from now on. To be called on the home loop, before the node takes clients' requests. */
+    /** Starts this loop's coordinator. Must be called on the home loop, before the node accepts client requests. */
     void begin(CoordinatorService ofHome) {
         service = new FrontService(shared.config(), ofHome, view, loop.ports(), listener);
     }
 
     private Future<?> request(BusMessage<?> message) {
         FrontService begun = service;
-        // Until then the home loop answers, which can tell what the node is waiting for.
+        // Until this coordinator has started, the home loop responds, because it knows what the node is waiting for.
         return begun == null ? home.ask(message) : begun.request(message);
     }
 

@@ -30,7 +30,7 @@ import java.net.InetSocketAddress;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Owns the HTTP server of one loop, if the node is to have any. */
+/** The verticle that runs the HTTP server of one event loop, unless HTTP is disabled. */
 final class HttpVerticle extends VerticleBase {
     private static final int MAX_FAREWELLS = 8;
 
@@ -53,8 +53,10 @@ final class HttpVerticle extends VerticleBase {
     private volatile int actualPort;
 
     /**
+     * Creates the verticle.
+     *
      * @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop
-     * @param address from {@link #addressOf}, the same for all servers of the node
+     * @param address the result of {@link #addressOf}, which all servers of the node share
      */
     HttpVerticle(
             int loop,
@@ -132,9 +134,10 @@ final class HttpVerticle extends VerticleBase {
     }
 
     /**
-     * Vert.x does not fail the second of two servers at one host and port, it hands out the connections in turn: a key put at
-     * one would be looked for at the other. It tells them apart by the host's name, so a node's servers listen under a name that
-     * nobody else has, and the system refuses whoever comes second. A free port is shared under a number instead.
+     * Returns a listen address that only this node's servers share. If two nodes in one Vert.x instance bind the same
+     * host and port, Vert.x does not fail the second but alternates connections between them, so a key written to one
+     * would be read from the other. Vert.x identifies servers by host name, so each node uses a unique name, and the
+     * operating system refuses the second bind. A random port is shared under a random id instead.
      */
     static Future<SocketAddress> addressOf(Vertx vertx, HttpConfig http) {
         if (!http.listens()) {
@@ -155,8 +158,9 @@ final class HttpVerticle extends VerticleBase {
     }
 
     /**
-     * Ends watches and waits, takes no more connections, finishes the requests in flight, and closes. Before that each busy client hears with an answer
-     * that its connection ends, and sends no write on it that nobody would read.
+     * Shuts down gracefully: ends watches and waiting reads, stops accepting connections, finishes the requests in
+     * flight, and closes. Before that, each busy client learns from a response that its connection is closing, so it
+     * sends no write that would never be read.
      */
     @Override
     public Future<?> stop() {
@@ -169,7 +173,10 @@ final class HttpVerticle extends VerticleBase {
                 .onComplete(closed -> api.close());
     }
 
-    /** Waits until requests have ceased. Each response ends one connection, and a client may have a pool of them to go through. */
+    /**
+     * Waits until requests stop arriving, for at most {@code most} periods. Each response closes one connection, and a
+     * client may have a whole pool of them.
+     */
     private Future<Void> farewell(int most) {
         return vertx.timer(timers.farewellMillis(), TimeUnit.MILLISECONDS)
                 .compose(over -> most > 1 && api.quietMillis() < timers.farewellMillis()

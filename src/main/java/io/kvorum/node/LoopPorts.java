@@ -33,7 +33,10 @@ import java.lang.management.ThreadMXBean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Opens what a coordinator needs on its event loop: the bus, timers, and connections to the other nodes. Used on that loop. */
+/**
+ * The resources that a coordinator needs on its event loop: the bus, timers, and connections to other nodes. Used on
+ * that loop.
+ */
 final class LoopPorts implements AutoCloseable {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -43,10 +46,10 @@ final class LoopPorts implements AutoCloseable {
     private final CoordinatorService.Ports ports;
 
     /**
-     * What all loops of a node have in common.
+     * The objects that all loops of a node share.
      *
-     * @param clock the machine's
-     * @param readBytes what the reads of large records on one loop may take of the heap at present
+     * @param clock the machine's own clock
+     * @param readBytes gives the heap that reads of large records may currently use on one loop
      * @param certificates null without TLS
      */
     record Shared(
@@ -60,7 +63,11 @@ final class LoopPorts implements AutoCloseable {
             AccessControl access,
             NodeCertificates certificates) {}
 
-    /** @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop */
+    /**
+     * Opens the resources of one loop.
+     *
+     * @param loop {@link NodeBus#HOME_LOOP}, or the number of a front loop
+     */
     LoopPorts(Context context, int loop, Shared shared) {
         this.shared = shared;
         Vertx vertx = context.owner();
@@ -94,7 +101,7 @@ final class LoopPorts implements AutoCloseable {
         return Math.max(0, THREADS.getThreadCpuTime(thread.getId()));
     }
 
-    /** Has the handler answer the reads and writes of this loop. */
+    /** Registers the handler for this loop's reads and writes. */
     Bus.Registration serveRequests(Function<BusMessage<?>, Future<?>> handler) {
         return ports.bus().serve(NodeBus.Part.REQUESTS, message -> {
             delay.noteRequest();
@@ -106,14 +113,17 @@ final class LoopPorts implements AutoCloseable {
         return ports;
     }
 
-    /** Others may lack the secret while access.required is false, or where their certificates prove who they are. */
+    /**
+     * Whether a peer's response must be signed. Peers may lack the secret while access.required is false, or if
+     * certificates prove their identity.
+     */
     private boolean needsSignature(Wire.Reply reply) {
         return shared.access().goesByCertificates()
                 ? !reply.isCertified()
                 : shared.config().access().required();
     }
 
-    /** Signs the calls if there is a secret, and notes whom this node still calls. */
+    /** Wraps the wire to sign calls if there is a cluster secret, and to track which peers this node still calls. */
     private Wire guarded(Wire bare) {
         AccessControl access = shared.access();
         Wire signing = access.signatures() == null

@@ -71,13 +71,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node: takes its data directory, starts its verticles from the ground up and stops them from the roof down. May be
- * used from any thread.
+ * A running Kvorum node, which locks its data directory and starts and stops its verticles in order. Callable from any
+ * thread.
  *
- * <p>Start: the HTTP server first, so that liveness can be seen and everything else is answered "not ready" while the
- * log is replayed; then storage, coordinator and snapshots; then the node looks for its cluster. Stop: HTTP finishes what is
- * in flight and takes no more, then the snapshots end, the coordinator does as HTTP did with requests over the event bus, and
- * storage ends with a last snapshot and the mark of a clean shutdown.
+ * <p>The HTTP server starts first, so that liveness checks pass and all other requests get "not ready" while the log is
+ * replayed. Storage, the coordinator and snapshots follow, and then the node looks for its cluster.
+ *
+ * <p>On shutdown, HTTP stops accepting requests and finishes those in flight. Then snapshots stop, and the coordinator
+ * drains its event bus requests in the same way. Storage closes last, with a final snapshot and a clean-shutdown
+ * marker.
  */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -93,7 +95,7 @@ public final class Node {
     private final Entropy entropy = new SecureEntropy();
     private final NodeState state = new NodeState(clock, this::timeForIds, this::quotasInForce);
     private final NodeView view;
-    /** The time of the data. Certificates, tokens and signatures go by the machine's. */
+    /** The clock for data. Certificates, tokens and signatures use the machine's clock instead. */
     private final ClusterClock clusterClock;
 
     private final AccessControl access;
@@ -152,11 +154,11 @@ public final class Node {
     }
 
     /**
-     * Starts a node inside an application.
+     * Starts a node embedded in an application.
      *
-     * @param salvage whether damaged files are set aside and all that is good in them is kept, instead of refusing to
-     *     start
-     * @return completes when the node serves requests; fails, with everything stopped again, when it cannot
+     * @param salvage whether to set damaged files aside and keep their intact records, instead of refusing to start
+     * @return completes when the node serves requests. If startup fails, everything is stopped again before the future
+     *     fails
      */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage) {
         IgnoredSettings.whenEmbedded(config).forEach(LOG::warn);
@@ -164,18 +166,18 @@ public final class Node {
                 vertx, config, salvage, Objects.requireNonNullElse(config.node().eventLoops(), 1));
     }
 
-    /** The same on so many loops of the Vert.x, whatever the configuration says. */
+    /** Starts a node on this many event loops, regardless of the configuration. */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops) {
         return start(vertx, config, salvage, eventLoops, NodeTimers.DEFAULT);
     }
 
-    /** The same with other timers. */
+    /** Starts a node with custom timers. */
     public static Future<Node> start(
             Vertx vertx, KvorumConfig config, boolean salvage, int eventLoops, NodeTimers timers) {
         return start(vertx, config, salvage, eventLoops, timers, null);
     }
 
-    /** The same for a configuration from a file, whose quotas the node follows. */
+    /** Starts a node that reloads its quotas when the given configuration file changes. */
     public static Future<Node> start(
             Vertx vertx,
             KvorumConfig config,
@@ -184,9 +186,9 @@ public final class Node {
             NodeTimers timers,
             ConfigFile fileOrNull) {
         Node node = new Node(vertx, config, salvage, eventLoops, timers, fileOrNull);
-        // Vert.x itself would end all verticles at once.
+        // Without the hook, closing Vert.x would undeploy all verticles at once instead of in order.
         VertxContexts.addCloseHook(vertx, node.whenClosing);
-        // In its own context: that of the caller may be gone when the start ends.
+        // Start in a separate context, because the caller's context may be gone by the time startup ends.
         return apart(vertx, () -> Future.<Void>succeededFuture()
                         .compose(begun -> node.startInOrder())
                         .onComplete(node.started))
@@ -195,8 +197,8 @@ public final class Node {
     }
 
     /**
-     * Does something in a context of its own. Deployed in that of an application's verticle the node's would be that one's
-     * children, and end with it, all at once and before it has a chance to stop the node.
+     * Runs work in a new context. Verticles deployed from the context of an application's verticle would become its
+     * children. They would be undeployed with it, all at once and before it had a chance to stop the node.
      */
     private static Future<Void> apart(Vertx vertx, Supplier<Future<Void>> work) {
         Promise<Void> done = VertxContexts.promise(vertx.getOrCreateContext());
@@ -280,7 +282,9 @@ public final class Node {
         ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
     }
 
-    /** Completes when the first quotas are in force. */
+    /**
+     * Passes the quotas, and every later change to them, to storage. Completes when the initial quotas are in force.
+     */
     private Future<Void> followQuotas(StorageVerticle storage) {
         view.watchQuotas(storage.service()::quotas);
         QuotaMeters meters = new QuotaMeters(registry);
@@ -312,7 +316,7 @@ public final class Node {
         return done;
     }
 
-    /** Reads the files that the settings name, and goes on to look whether they change. */
+    /** Reads the files that the settings name, and starts to poll them for changes. */
     private Void watchFiles() {
         if (certificates == null) {
             NodeCertificates.showNone(registry);
@@ -356,7 +360,10 @@ public final class Node {
         return coordinator;
     }
 
-    /** The configuration may name no peers, and the disk remember some. */
+    /**
+     * Refuses to start a cluster member without an HTTP port. The disk may list other members even if the configuration
+     * names no peers.
+     */
     private void requireReachable(Topology known) {
         if (!config.http().listens() && known != null && known.memberIds().size() > 1) {
             throw new IllegalStateException(
@@ -366,13 +373,16 @@ public final class Node {
         }
     }
 
-    /** A new node that was ready has found a cluster that does not take it. */
+    /** Fails a new node that had already reported ready, and was then refused by the cluster that it found. */
     private void loseCluster(Throwable cause) {
         LOG.error("Node {} cannot continue: {}", config.node().id(), cause.getMessage());
         fail(cause);
     }
 
-    /** Whoever embeds the node may take a while to stop it: nobody should send it requests meanwhile. */
+    /**
+     * Reports a fatal error, and refuses requests at once, because an embedding application may take a while to stop
+     * the node.
+     */
     private void fail(Throwable cause) {
         state.enter(HealthSource.Status.STOPPING);
         if (coordinator != null) {
@@ -411,7 +421,7 @@ public final class Node {
         return takesIds ? clusterClock.fastestMillis() : 0;
     }
 
-    /** Where others reach this node; known once the HTTP server listens. */
+    /** Returns the address at which other nodes reach this node. It is known once the HTTP server listens. */
     private String address() {
         return config.http().advertisedAddress(port());
     }
@@ -430,7 +440,10 @@ public final class Node {
         });
     }
 
-    /** The HTTP servers first, for they still pass on what is in flight; then the others as they were built, backwards. */
+    /**
+     * Undeploys the HTTP servers first, because their requests in flight need the other verticles. The others follow in
+     * reverse order of deployment.
+     */
     private Future<Void> undeployAll() {
         vertx.cancelTimer(filesTimer);
         vertx.cancelTimer(trimTimer);
@@ -446,23 +459,26 @@ public final class Node {
                 .transform(done -> undeployRest(failure == null ? done.cause() : failure));
     }
 
-    /** The port that the HTTP server listens on; differs from the configured one when that was 0. -1 without a server. */
+    /**
+     * Returns the HTTP server's actual port, which differs from a configured port of 0. Returns -1 if there is no
+     * server.
+     */
     public int port() {
         return http.actualPort();
     }
 
-    /** The ids of the members that the node knows, itself included; to be called once it has started. */
+    /** Returns the ids of the known members, including this node. Call this only after the node has started. */
     public List<String> memberIds() {
         Topology known = view.topology();
         return known.equals(Topology.NONE) ? List.of(config.node().id()) : known.memberIds();
     }
 
-    /** Fails when the node cannot go on, for example because an fsync failed; never completes otherwise. */
+    /** Returns a future that fails if the node cannot continue, for example after a failed fsync. It never succeeds. */
     public Future<Void> failure() {
         return failed.future();
     }
 
-    /** Stops the node gracefully; the second call yields the first one's result. */
+    /** Stops the node gracefully. Later calls return the result of the first. */
     public synchronized Future<Void> stop() {
         if (stopped == null) {
             if (load != null) {
@@ -470,13 +486,14 @@ public final class Node {
             }
             state.enter(HealthSource.Status.STOPPING);
             LOG.info("Node {} is stopping", config.node().id());
-            // Of no context: whoever asks again when Vert.x is closed has to be answered too.
+            // The promise has no context, so that a caller still gets the result after Vert.x has closed.
             Promise<Void> done = Promise.promise();
             stopped = done.future();
             if (coordinator != null && !started.future().isComplete()) {
                 coordinator.giveUp();
             }
-            // What is only half there could not be undeployed, and would use the disk after its lock is gone.
+            // Wait for startup to end. A half-deployed verticle could not be undeployed, and would use the disk after
+            // the lock is released.
             started.future()
                     .transform(ended -> undeployAll())
                     .transform(result -> vertx.<Void>executeBlocking(this::closeDisk)

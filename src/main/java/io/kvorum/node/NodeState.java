@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Where a node is in its life. Written by {@link Node}, read from any thread. */
+/** A node's lifecycle status, as health checks see it. Written by {@link Node}, and readable from any thread. */
 final class NodeState implements HealthSource {
     private final Clock clock;
     private final LongSupplier timeForIds;
@@ -24,7 +24,7 @@ final class NodeState implements HealthSource {
         this.startedNanos = clock.nanoTime();
     }
 
-    /** Nothing follows {@link HealthSource.Status#STOPPING}. */
+    /** Sets the status, unless it is already {@link HealthSource.Status#STOPPING}, which is final. */
     synchronized void enter(Status next) {
         if (status != Status.STOPPING) {
             status = next;

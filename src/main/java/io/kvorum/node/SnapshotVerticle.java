@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the storage for a snapshot at a fixed interval, never for a second one while the first is being written. */
+/**
+ * The verticle that requests a snapshot from storage at a fixed interval. It skips a turn while the previous snapshot
+ * is still being written.
+ */
 final class SnapshotVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotVerticle.class);
     private static final long TIMEOUT_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -35,7 +38,10 @@ final class SnapshotVerticle extends VerticleBase {
         return Future.succeededFuture();
     }
 
-    /** Nodes that start together would write together ever after, and no quorum could do without those that are busy. */
+    /**
+     * Returns a random first delay. Otherwise nodes that start together would always write snapshots together, and no
+     * quorum could avoid the busy nodes.
+     */
     static long firstDelay(long intervalMillis) {
         return ThreadLocalRandom.current().nextLong(intervalMillis / 2, intervalMillis + 1);
     }

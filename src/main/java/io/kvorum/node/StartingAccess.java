@@ -9,11 +9,11 @@ import io.kvorum.gateway.auth.AccessControl;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
-/** What a node asks of its access settings before it starts, and what it tells the audit trail of all its settings. */
+/** The startup checks of a node's access settings, and the audit entry for its configuration. */
 final class StartingAccess {
     private StartingAccess() {}
 
-    /** To be asked once the accounts are read, before the node listens. */
+    /** Enforces {@code access.refuseOpen}. Call this after the accounts are read and before the node listens. */
     static void requireShut(KvorumConfig config, AccessControl access) {
         if (config.access().refuseOpen() && config.http().listensBeyondLoopback() && !access.refusesAnonymous()) {
             throw new IllegalArgumentException("access.refuseOpen is true, but anonymous access is enabled on "
@@ -25,9 +25,10 @@ final class StartingAccess {
     }
 
     /**
-     * A node that would refuse all other members is better off not starting.
+     * Refuses to start if the other members must authenticate but have no way to, since the node would then reject them
+     * all.
      *
-     * @param known the members that the disk remembers, null for none
+     * @param known the member list on disk, or null if there is none
      */
     static void requireProof(KvorumConfig config, AccessControl access, Topology known) {
         boolean hasOthers = !config.cluster().peers().isEmpty()
@@ -43,7 +44,10 @@ final class StartingAccess {
         }
     }
 
-    /** Settings change only with a start, so each start says who made it, and with what other than the defaults. */
+    /**
+     * Audits which user started the node, and which settings differ from the defaults. Settings take effect at startup,
+     * so this records their changes.
+     */
     static void audit(KvorumConfig config) {
         JsonObject changed = differing(config.toJson(), KvorumConfig.defaults().toJson());
         Audit.event("settings", "by", System.getProperty("user.name"), "settings", changed.encode());

@@ -34,9 +34,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Owns the storage: recovers it, serves {@link StorageMessages}, closes it cleanly. A store on disk gets a thread of its own. */
+/**
+ * The verticle that recovers the storage, serves {@link StorageMessages}, and closes the storage cleanly. A disk store
+ * gets its own thread.
+ */
 final class StorageVerticle extends VerticleBase {
-    /** With more, cold reads gain no throughput and only wait longer. */
+    /** With more reader threads, cold reads gain no throughput and only wait longer. */
     private static final int READERS = 16;
 
     private final StorageSettings settings;
@@ -47,7 +50,7 @@ final class StorageVerticle extends VerticleBase {
     private final Entropy entropy;
     private final StorageMeters meters;
     private final DiskMeters diskMeters;
-    /** Null for a store in memory, which runs on this loop. */
+    /** Null for a memory store, which runs on this verticle's event loop. */
     private StoreThread storeThread;
 
     private DiskThread background;
@@ -55,7 +58,11 @@ final class StorageVerticle extends VerticleBase {
     private volatile StorageService service;
     private Bus.Registration registration;
 
-    /** @param disk the disk for an owner of this loop, with what runs a task there in the owner's context */
+    /**
+     * Creates the verticle.
+     *
+     * @param disk returns the disk to use, given this verticle's event loop and an executor for the store's callbacks
+     */
     StorageVerticle(
             StorageSettings settings,
             Retention retention,
@@ -115,7 +122,7 @@ final class StorageVerticle extends VerticleBase {
         }
     }
 
-    /** Begins the work where the store runs, and brings its result back to this loop. */
+    /** Starts the work on the store's thread, and delivers its result on this verticle's event loop. */
     private <T> Future<T> onStore(Supplier<Future<T>> work) {
         if (storeThread == null) {
             return work.get();
@@ -125,7 +132,9 @@ final class StorageVerticle extends VerticleBase {
         return done.future();
     }
 
-    /** Replaces all quotas, and yields them once they are in force. Callable from any thread, once this is deployed. */
+    /**
+     * Replaces all quotas, and completes with them once they are in force. Callable from any thread after deployment.
+     */
     Future<Quotas> setQuotas(List<Quota> quotas) {
         Promise<Quotas> inForce = Promise.promise();
         context.runOnContext(now -> onStore(() -> {
@@ -144,7 +153,7 @@ final class StorageVerticle extends VerticleBase {
         background.close();
     }
 
-    /** What was recovered; there once this is deployed. */
+    /** Returns the service of the recovered storage, which exists once this verticle is deployed. */
     StorageService service() {
         return service;
     }

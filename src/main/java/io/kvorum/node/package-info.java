@@ -1,8 +1,9 @@
 /**
  * A running node: four verticles that wire and delegate, and the order in which they start and stop.
  *
- * <p>Package rule: connects the packages above, decides nothing. All verticles of a node that Kvorum starts itself share one
- * event loop, because a hop between threads costs more than the work behind it; inside somebody else's Vert.x they run
- * wherever that deploys them, and only speak over the bus.
+ * <p>Package rule: this package connects the other packages and makes no decisions of its own. By default a node's
+ * verticles share one event loop, because a hop between threads costs more than the work itself; {@code EventLoops}
+ * adds front loops on large machines. In an application's Vert.x instance the verticles may run on any loop, so they
+ * communicate only over the event bus.
  */
 package io.kvorum.node;

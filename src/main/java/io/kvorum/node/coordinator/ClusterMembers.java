@@ -37,13 +37,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects {@link Members} to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
+/**
+ * The adapter that connects {@link Members} to this node's disk, its logging and the other nodes. Used on the
+ * coordinator's loop.
+ */
 final class ClusterMembers implements Members.Ports {
-    /** Operators filter their logs by these two names. */
+    /** Operators filter their logs by these two logger names, so the names must stay. */
     private static final Logger LEVELS = LoggerFactory.getLogger("io.kvorum.node.ClusterLevels");
 
     private static final Logger CLOCK = LoggerFactory.getLogger("io.kvorum.node.ClockMonitor");
-    /** By then all that are up have said which levels they speak. */
+    /** The time after startup by which all running members have reported their protocol levels. */
     private static final long LEVELS_MILLIS = 10_000;
 
     private final KvorumConfig config;
@@ -57,7 +60,10 @@ final class ClusterMembers implements Members.Ports {
     private final boolean hasFounded;
     private final String proposedClusterId;
 
-    /** What the other subsystems do when a member restarts, this node turns out to have lost data, or the level rises. */
+    /**
+     * Callbacks into the other subsystems, for when a member restarts, this node finds that it has lost data, or the
+     * protocol level rises.
+     */
     record Dependents(
             Consumer<String> restarted,
             Consumer<Incarnation> behind,
@@ -107,14 +113,17 @@ final class ClusterMembers implements Members.Ports {
         return peers;
     }
 
-    /** Completes when the member list is on disk and the member that the configuration names knows this node. Clients may come then. */
+    /**
+     * Finishes startup. Completes when the member list is on disk and the configured seed member knows this node. The
+     * node then accepts client requests.
+     */
     Future<Void> finishStart() {
         ports.scheduler().after(LEVELS_MILLIS, this::reportLevels);
         return members.finishStart().compose(saved -> introduction.first()).onSuccess(known -> members.startup()
                 .open());
     }
 
-    /** Has this answer what other nodes and operators ask about members. */
+    /** Registers the handlers for membership messages from other nodes and from operators. */
     void addTo(HandlerTable handlers, ReplicationPorts replication, VoterMonitor voters, ClusterViews views) {
         Membership membership = members.membership();
         Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
@@ -291,7 +300,7 @@ final class ClusterMembers implements Members.Ports {
         return attributes;
     }
 
-    /** Says who keeps the members from the level that this node speaks, if anybody does. */
+    /** Logs which members, if any, keep the cluster below the protocol level that this node supports. */
     private void reportLevels() {
         List<String> reasons = members.levels().holdingBack();
         if (!reasons.isEmpty()) {

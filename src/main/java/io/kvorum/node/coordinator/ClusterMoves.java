@@ -32,7 +32,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects {@link Moves} to this node's storage, its log and the other nodes. Used on the coordinator's loop. */
+/**
+ * The adapter that connects {@link Moves} (layout changes) to this node's storage, its logging and the other nodes.
+ * Used on the coordinator's loop.
+ */
 final class ClusterMoves implements MovePorts, TopologyListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.moves");
 
@@ -54,9 +57,9 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         warnOfFlags(logged.quorum());
     }
 
-    /** Has this answer what operators ask. */
+    /** Registers the handlers for operators' requests to change the layout or cancel a change. */
     void addTo(HandlerTable handlers, Moves moves, ReplicationPorts ports, Supplier<ClusterView> view) {
-        // An election takes two writes to disk at each voter, and may have to wait for the one before.
+        // An election takes two disk writes at each voter, and may have to wait for the previous election.
         LongSupplier deadline = () -> ports.nanosIn(
                 Math.min(5 * config.quorum().timeoutMs(), config.quorum().maxTimeoutMs() / 2));
         handlers.on(CoordinatorMessages.SetLayout.class, set -> moves.set(
@@ -65,7 +68,10 @@ final class ClusterMoves implements MovePorts, TopologyListener {
                 .on(CoordinatorMessages.CancelMove.class, cancel -> cancel(moves, deadline.getAsLong(), view));
     }
 
-    /** A cancel competes with the switch in one election, so it may find that the change has been made instead. */
+    /**
+     * Cancels a move. The cancellation competes with the switch to the new layout in one election, and fails if the
+     * switch wins.
+     */
     private Future<ClusterView> cancel(Moves moves, long deadlineNanos, Supplier<ClusterView> view) {
         Move before = view.get().topology().layout().last();
         return moves.cancel(deadlineNanos).compose(done -> announce()).map(told -> {

@@ -14,7 +14,10 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Every replica of the cluster: this node's own in its storage, the others over the wire. */
+/**
+ * The implementation of {@link Replicas} that routes each call to local storage or to a peer, depending on the node
+ * that it addresses.
+ */
 public final class ClusterReplicas implements Replicas {
     private final String self;
     private final OwnStorage storage;
@@ -22,7 +25,11 @@ public final class ClusterReplicas implements Replicas {
     private final Function<String, Future<?>> settle;
     private final Supplier<Quotas> quotas;
 
-    /** @param settle told of a key whose copy a replica refused because of a promise */
+    /**
+     * Creates the router.
+     *
+     * @param settle called with a key whose copy a replica refused because of a Paxos promise
+     */
     public ClusterReplicas(
             String self,
             OwnStorage storage,

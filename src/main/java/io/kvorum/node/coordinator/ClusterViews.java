@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What this node shows operators of its cluster. Used on the coordinator's loop. */
+/** Builds the view of the cluster that this node shows to operators. Used on the coordinator's loop. */
 public final class ClusterViews {
     private final KvorumConfig config;
     private final Membership membership;
@@ -32,7 +32,6 @@ public final class ClusterViews {
         this.clock = clock;
     }
 
-    /** As it is now. */
     ClusterView current() {
         Topology topology = membership.topology();
         return new ClusterView(
@@ -58,7 +57,7 @@ public final class ClusterViews {
         return Instant.ofEpochMilli(clock.wallMillis());
     }
 
-    /** Null when there was none since this node started. */
+    /** Returns the time of the last contact with a peer, or null if there was none since this node started. */
     private Instant lastContact(String node) {
         OptionalLong last = peers.lastContactNanos(node);
         return last.isEmpty()

@@ -33,7 +33,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects rounds and voter lists to this node's disk, its log and the other nodes. Used on the coordinator's loop. */
+/**
+ * The adapter that connects Paxos rounds and voter lists to this node's disk, its logging and the other nodes. Used on
+ * the coordinator's loop.
+ */
 final class ClusterVoters implements PaxosPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVoters.class);
 
@@ -42,7 +45,10 @@ final class ClusterVoters implements PaxosPorts {
     private final Supplier<Topology> topology;
     private final PeerReplicas replicas;
     private final long batchBytes;
-    /** Begins each cursor. Storage numbers its walks anew with every start, so an older cursor could lead into another's walk. */
+    /**
+     * A prefix that ties each cursor to this incarnation. Storage renumbers its scans at every start, so an older
+     * cursor could point into another node's scan.
+     */
     private final String thisStart;
 
     ClusterVoters(Members members, OwnStorage storage, Peers peers, PeerReplicas replicas, LimitsConfig limits) {
@@ -54,7 +60,7 @@ final class ClusterVoters implements PaxosPorts {
         this.thisStart = members.incarnationMonitor().incarnations().ownText() + "/";
     }
 
-    /** Has this answer what other nodes ask. */
+    /** Registers the handlers for Paxos and voter messages from other nodes. */
     void addTo(HandlerTable handlers, Paxos paxos) {
         VoterMonitor watch = paxos.voters();
         handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
@@ -144,7 +150,10 @@ final class ClusterVoters implements PaxosPorts {
         return ask(pull.from().id(), VoterCalls.RESERVED, pull);
     }
 
-    /** At its last known address. A voter list may name a node before the member list here does. */
+    /**
+     * Calls a node at its last known address, or yields null if there is none. A voter list may name a node before the
+     * local member list does.
+     */
     private <Q, A> Future<A> ask(String node, PeerCall<Q, A> call, Q message) {
         return topology.get()
                 .lastKnown(node)

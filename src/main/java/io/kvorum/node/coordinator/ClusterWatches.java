@@ -20,7 +20,10 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** Connects {@link Watches} with the cluster, and answers the questions about them. Used on the coordinator's loop. */
+/**
+ * The adapter that connects {@link Watches} to the cluster, and handles the bus messages about watches. Used on the
+ * coordinator's loop.
+ */
 final class ClusterWatches implements WatchPorts {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -36,7 +39,11 @@ final class ClusterWatches implements WatchPorts {
             PeerReplicas peers,
             Supplier<Layout> layout) {}
 
-    /** @param maxBytes of heap for the views; the journal takes up to half as much again */
+    /**
+     * Creates the watch subsystem.
+     *
+     * @param maxBytes the heap limit for the views. The journal may use up to half as much in addition
+     */
     ClusterWatches(ReplicationSettings settings, ReplicationPorts ports, Host host, long maxBytes) {
         this.settings = settings;
         this.ports = ports;

@@ -50,7 +50,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Connects the subsystems of {@code replication} with the coordinator, and answers {@link CoordinatorMessages}. Used on one loop. */
+/**
+ * The wiring of the home loop's coordinator. It creates and connects the subsystems of {@code replication}, and handles
+ * {@link CoordinatorMessages}. Used on that loop.
+ */
 public final class CoordinatorService {
     private final NodeView view;
     private final Scheduler scheduler;
@@ -71,12 +74,12 @@ public final class CoordinatorService {
     private Scheduler.Cancellable nextTick = () -> {};
 
     /**
-     * The world as the coordinator sees it.
+     * The coordinator's access to the outside world.
      *
-     * @param bus leads to this node's storage
-     * @param wire leads to the other nodes
-     * @param readBytes what reads of large records may take of the heap at present
-     * @param busy when this loop defers calls
+     * @param bus reaches this node's storage
+     * @param wire reaches the other nodes
+     * @param readBytes gives the heap that reads of large records may currently use
+     * @param busy the thresholds at which this loop defers calls
      */
     public record Ports(
             NodeBus bus,
@@ -87,10 +90,10 @@ public final class CoordinatorService {
             LongSupplier readBytes,
             BusyThresholds busy) {}
 
-    /** Who is told of what happens inside. */
+    /** The listeners that turn the coordinator's events into metrics and log lines. */
     public record Listeners(ReplicationListener replication, TransferListener transfer) {}
 
-    /** Wires a node that advertises this address; nothing is sent before {@link #start}. */
+    /** Wires a node that advertises this address. Nothing is sent before {@link #start}. */
     public CoordinatorService(
             KvorumConfig config,
             StartingState starting,
@@ -162,13 +165,13 @@ public final class CoordinatorService {
                 .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
     }
 
-    /** In this order they hear of a change. */
+    /** Registers the listeners for membership changes, in the order in which they must be called. */
     private void listenTo(Members members, TopologyListener log) {
         Membership membership = members.membership();
         List.of(peers(), members.clocks(), members.local(), transfer, members.incarnationMonitor(), members.levels())
                 .forEach(membership::addListener);
         List.of(repair, purges.listener()).forEach(membership::addListener);
-        // After the transfer: whoever knows the new topology must find the read gate in step with it.
+        // After the transfer's listener, so that a thread that sees the new topology also sees the matching read gate.
         membership.addListener((after, before, now) -> view.show(after, membership.layout()));
         membership.addListener(watches());
         membership.addListener(log);
@@ -178,10 +181,11 @@ public final class CoordinatorService {
 
     private ClusterMembers.Dependents dependents(Listeners listeners) {
         return new ClusterMembers.Dependents(
-                // A member that restarts may have lost what was not on disk yet, and others may have that.
+                // A restarted member may have lost writes that were not yet on its disk, and that other replicas still
+                // have.
                 node -> repair.antiEntropy().missed(node),
                 remembered -> {
-                    // The others hold what this node has lost, its own dots among it.
+                    // The other replicas hold what this node has lost, including dots that it minted itself.
                     listeners.transfer().behind(remembered);
                     paxos.voters().lost();
                     moves.lost();
@@ -192,7 +196,10 @@ public final class CoordinatorService {
                 () -> paxos.voters().advance());
     }
 
-    /** Stores a page of a key range. Its source may have been the only holder, so the replicas are compared afterwards. */
+    /**
+     * Stores a page of a transferred key range. The source may have been the only holder of these records, so
+     * anti-entropy runs afterward.
+     */
     private Future<Void> receive(List<Record> records) {
         return storage.receive(records).onSuccess(received -> {
             if (!records.isEmpty()) {
@@ -222,7 +229,10 @@ public final class CoordinatorService {
                 listeners.transfer());
     }
 
-    /** Completes when the node takes clients' requests; fails when the member that it joins through refuses it. */
+    /**
+     * Starts the subsystems. Completes when the node accepts client requests, and fails if the member through which it
+     * joins refuses it.
+     */
     public Future<Void> start(NodeTimers timers) {
         Membership membership = members().membership();
         subsystems.forEach(subsystem -> subsystem.start(membership.topology(), membership.ring()));
@@ -238,18 +248,21 @@ public final class CoordinatorService {
         });
     }
 
-    /** Begins nothing new. */
+    /** Stops the subsystems from starting new work. */
     public void stop() {
         nextTick.cancel();
         subsystems.forEach(Subsystem::stop);
     }
 
-    /** Answers clients' reads and writes. */
+    /** Handles a client's read or write. */
     public <A> Future<A> request(BusMessage<A> message) {
         return requests.handle(message);
     }
 
-    /** Answers those of {@link CoordinatorMessages} that are matters of the node. Other parts of the node add their own. */
+    /**
+     * Returns the handlers of the {@link CoordinatorMessages} that concern the node as a whole. Other parts of the node
+     * add their own handlers.
+     */
     public HandlerTable clusterHandlers() {
         return clusterHandlers;
     }

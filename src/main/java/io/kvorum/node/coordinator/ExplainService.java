@@ -15,7 +15,10 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Explains keys to clients, and tells other members which hints this node keeps. Used on the coordinator's loop. */
+/**
+ * Handles clients' requests to explain a key, and other members' requests for this node's hints. Used on the
+ * coordinator's loop.
+ */
 final class ExplainService {
     private final String self;
     private final Membership membership;
@@ -37,7 +40,6 @@ final class ExplainService {
         this.explainer = new Explainer(settings, ports, this::hints, largeReads);
     }
 
-    /** Has this answer what concerns it. */
     void addTo(HandlerTable handlers) {
         handlers.on(Explain.class, explain -> explainer.explain(explain.key(), membership.layout()));
         handlers.on(GetHints.class, get -> hints(self, get.key()));

@@ -12,7 +12,10 @@ import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 
-/** What a front loop asks of the home loop. All go to the coordinator's address, so those of one loop arrive in their order. */
+/**
+ * The messages from a front loop to the home loop. All go to the coordinator's bus address, so one loop's messages
+ * arrive in order.
+ */
 public final class FrontMessages {
     private FrontMessages() {}
 
@@ -28,18 +31,21 @@ public final class FrontMessages {
     /** See {@link PaxosCoordinator#readReserved}. */
     public record ReadReserved(String key, long deadlineNanos) implements AboutNode<ReadAnswer> {}
 
-    /** A replica has refused a copy of the key because of a promise. See {@link Repair#settle}. */
+    /** Reports that a replica refused a copy of the key because of a Paxos promise. See {@link Repair#openPromises}. */
     public record Settle(String key) implements AboutNode<Void> {}
 
-    /** The node has missed the record. */
+    /** Adds a hint for a node that missed the record. */
     public record AddHint(String node, Record record) implements AboutNode<Void> {}
 
-    /** Answered when the last change of the actor has taken effect. */
+    /** Waits until the latest change of this node's actor has taken effect. */
     record AwaitActor() implements AboutNode<Void> {}
 
     /** See {@link Peers#observe}. The home loop reads only the headers of the reply, which never change. */
     public record Observe(String address, Wire.Reply reply) implements AboutNode<Void> {}
 
-    /** See {@link Peers#learnt}. Follows the {@link Observe} of a reply that has news. */
+    /**
+     * See {@link Peers#learnt}. Follows the {@link Observe} message for a reply that carries new membership
+     * information.
+     */
     public record AwaitLearnt(String address, Wire.Reply reply) implements AboutNode<Void> {}
 }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this node is sick, and publishes that. An idle, healthy node is checked with each tick, and any other twenty times
- * a second. Used on the coordinator's loop.
+ * Detects whether this node is sick (its storage is unhealthy, or it is cut off from its peers), and publishes the
+ * diagnosis. An idle, healthy node is checked once per tick, and any other node twenty times a second. Used on the
+ * coordinator's loop.
  */
 final class HealthMonitor implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.health");
@@ -30,7 +31,10 @@ final class HealthMonitor implements Subsystem {
     private final Peers peers;
     private final Watches watches;
     private final Scheduler scheduler;
-    /** All peers look silent after a pause of this node, or while their disks are slow. So it takes several checks, with pings. */
+    /**
+     * The consecutive checks needed to diagnose isolation. All peers also seem unresponsive after a pause of this node,
+     * or while their disks are slow, so it takes several checks, with pings.
+     */
     private final long requiredChecks;
 
     private final StorageHealth storage = new StorageHealth();
@@ -38,7 +42,10 @@ final class HealthMonitor implements Subsystem {
     private Scheduler.Cancellable next;
 
     private boolean hasClients;
-    /** The first node of a cluster to start is early, not isolated. */
+    /**
+     * Isolation counts only after the node was connected once, because the first node of a cluster to start is merely
+     * early.
+     */
     private boolean wasConnected;
 
     private int silentChecks;
@@ -89,7 +96,10 @@ final class HealthMonitor implements Subsystem {
                 : null;
     }
 
-    /** Returns how many checks in a row have found too many members missing. */
+    /**
+     * Returns the new count of consecutive checks that found too many members missing. The last few checks ping those
+     * members.
+     */
     private int countCheck(int checks, Predicate<String> isMissing) {
         if (!wasConnected || !isCutOff(isMissing)) {
             return 0;
@@ -103,14 +113,17 @@ final class HealthMonitor implements Subsystem {
         return checks + 1;
     }
 
-    /** Whether half of the members are missing, and the default quorums cannot do without them. */
+    /** Whether at least half of the members are missing, and the default quorums cannot be met without them. */
     private boolean isCutOff(Predicate<String> isMissing) {
         QuorumSpec spec = view.layout().spec();
         int missing = count(isMissing);
         return 2 * missing >= members().size() && missing > spec.n() - Math.max(spec.w(), spec.r());
     }
 
-    /** Replicas tend to fill up together. They still serve reads and deletes then, so they must not all leave the load balancer. */
+    /**
+     * Whether this node should leave the load balancer. Replicas tend to fill up together, and still serve reads and
+     * deletes then, so they must not all leave.
+     */
     private boolean shedsTraffic(Sickness confirmed) {
         if (confirmed == null) {
             return false;

@@ -6,7 +6,7 @@ import io.kvorum.replication.PaxosCoordinator;
 import io.kvorum.replication.repair.Repair;
 import io.vertx.core.Future;
 
-/** Answers {@link FrontMessages}. Used on the home loop. */
+/** The home loop's handlers for {@link FrontMessages}. */
 record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStorage storage) {
     void addTo(HandlerTable clusterHandlers) {
         clusterHandlers

@@ -49,11 +49,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The coordinator's only way to this node's storage: for reads, writes, merges, walks and small files. The storage may be on
- * another loop, and nothing here relies on the order in which it takes questions. Used on the coordinator's loop.
+ * The coordinator's only interface to local storage, which turns reads, writes, merges, scans and file updates into bus
+ * messages. Storage may run on another loop, and nothing here relies on the order in which it handles messages. Used on
+ * the coordinator's loop.
  */
 public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
-    /** Storage answers or fails by itself; these only bound the wait should its loop be stuck. */
+    /** Storage always responds or fails by itself. These timeouts only bound the wait if its loop is stuck. */
     private static final long RECORDS_TIMEOUT_MILLIS = 30_000;
 
     private static final long TIMEOUT_MILLIS = 10_000;
@@ -61,14 +62,18 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     private final NodeBus bus;
     private final ReadGate readGate;
     private final Clock clock;
-    /** That of the home loop, which alone changes the actor. */
+    /** The home loop's instance, which is the only one that changes the actor. */
     private final OwnStorage ofHome;
 
     private final Supplier<Future<Void>> whenRenewed;
-    /** A change of the actor that the storage has not confirmed; else null. */
+    /** A change of actor that storage has not yet confirmed, or null. */
     private volatile Future<Void> renewal;
 
-    /** @param readGate which keys this node may answer reads of */
+    /**
+     * Creates the home loop's instance.
+     *
+     * @param readGate tells for which keys this node may serve reads
+     */
     OwnStorage(NodeBus bus, ReadGate readGate, Clock clock) {
         this.bus = bus;
         this.readGate = readGate;
@@ -85,7 +90,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         this.whenRenewed = () -> ask(new FrontMessages.AwaitActor());
     }
 
-    /** The way of a front loop, whose writes wait for this one's changes of the actor. */
+    /** Returns an instance for a front loop, whose writes wait for this instance's changes of actor. */
     public OwnStorage onFrontLoop(NodeBus busOfFront) {
         return new OwnStorage(this, busOfFront);
     }
@@ -149,7 +154,10 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                         request.expiry());
     }
 
-    /** A storage that stops still commits what was appended, although it tells nobody any more. */
+    /**
+     * Turns NOT_READY into an unknown outcome. Storage that is stopping still commits what was appended, but no longer
+     * reports it.
+     */
     private static Future<Void> ofAppended(Throwable failure) {
         return Future.failedFuture(
                 failure instanceof KvorumException known && known.code() == FailureCode.NOT_READY
@@ -158,7 +166,10 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                         : failure);
     }
 
-    /** A dot for a write that a round makes. With records on disk it can wait behind a slow read, hence the deadline. */
+    /**
+     * Mints a dot for a Paxos write. It needs a deadline because the disk engine can keep it waiting behind a slow
+     * read.
+     */
     Future<Dot> mintDot(String key, long deadlineNanos) {
         Supplier<Future<Dot>> mint = () -> bus.ask(new StorageMessages.MintDot(key), remaining(deadlineNanos));
         return renewal == null ? mint.get() : renewed().compose(done -> mint.get());
@@ -166,12 +177,13 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** See {@link StorageMessages.TakeSteps}. */
     Future<List<Vote>> take(List<Step> steps, long maxBytes) {
-        // The voter list stays until a combined step has ended, so the wait for one must not end before the step does.
+        // The voter list is held in place until a combined step has finished, so this wait must not time out before the
+        // step does.
         long timeoutMillis = steps.stream().anyMatch(Step::isCombined) ? Integer.MAX_VALUE : RECORDS_TIMEOUT_MILLIS;
         return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), timeoutMillis);
     }
 
-    /** Has the storage mint under another actor. No write is minted before that has taken effect. */
+    /** Switches storage to a new actor. No write is minted until the switch has taken effect. */
     Future<Void> renewActor() {
         Future<Void> asked = ask(new StorageMessages.RenewActor());
         renewal = asked;
@@ -183,7 +195,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return asked;
     }
 
-    /** Completes when the last change of the actor has taken effect; one that failed is tried again. */
+    /** Completes when the latest change of actor has taken effect. Retries a change that failed. */
     Future<Void> renewed() {
         if (renewal == null) {
             return Future.succeededFuture();
@@ -191,7 +203,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return renewal.failed() ? renewActor() : renewal;
     }
 
-    /** Merges the record into this node's state; completes when it is on disk. */
+    /** Merges the record into local storage, and completes when it is durable. */
     Future<Void> store(Record record) {
         return bus.ask(new StorageMessages.Merge(List.of(record)), RECORDS_TIMEOUT_MILLIS)
                 .compose(OwnStorage::allMerged);
@@ -206,7 +218,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return Future.succeededFuture();
     }
 
-    /** Reads this node's state of a key; fails while it may not answer reads of that. */
+    /** Reads the local record of a key. Fails while this node may not serve reads of that key. */
     Future<Record> fetch(String key, long deadlineNanos) {
         KvorumException refusal = readGate.refusal(key);
         return refusal == null ? held(key, deadlineNanos) : Future.failedFuture(refusal);
@@ -233,7 +245,10 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return bus.ask(new StorageMessages.GetDigests(), remaining(deadlineNanos));
     }
 
-    /** Fails while this node is receiving some of the keys: the scan would be wasted, since no record of them can be fetched. */
+    /**
+     * Computes bucket digests for anti-entropy. Fails while this node is still receiving some of the keys, because
+     * their records cannot be fetched and the scan would be wasted.
+     */
     Future<BucketDigests> bucketDigests(BucketDigests.Request request) {
         KeyRanges held = readGate.isConfirmed() ? readGate.held().ranges() : KeyRanges.NONE;
         if (held != null
@@ -245,9 +260,9 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return ask(new StorageMessages.ScanBuckets(request));
     }
 
-    /** Lists this node's keys; fails while it may answer reads of none. */
+    /** Lists this node's keys. Fails while the node may not serve reads of any key. */
     Future<HeldKeys> keys(KeysRequest request, long deadlineNanos) {
-        // Asked before the keys are: what arrives meanwhile makes it no less true.
+        // Read the held ranges before listing the keys. Ranges that arrive meanwhile do not make this claim false.
         ReadGate.Held held;
         try {
             held = readGate.held();
@@ -259,13 +274,17 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                         .map(records -> new HeldKeys(page, held.among(), held.ranges(), records)));
     }
 
-    /** One message for all keys, while peers are still listing theirs. The list fetches what is missing here key by key. */
+    /**
+     * Fetches the records of a page in one message, while peers are still listing their keys. The list's coordinator
+     * fetches any missing records one by one.
+     */
     private Future<Map<String, Record>> recordsOf(KeyPage page, KeysRequest request, long deadlineNanos) {
         List<StorageMessages.Wanted> wanted = request.withRecords() ? wanted(page, request.maxBytes()) : List.of();
         if (wanted.isEmpty()) {
             return Future.succeededFuture(Map.of());
         }
-        // Lines are longer than their values, and values may have grown since they were listed.
+        // Allow twice the bytes, because lines are longer than their values, and values may have grown since they were
+        // listed.
         return bus.ask(new StorageMessages.Fetch(wanted, 2 * request.maxBytes()), remaining(deadlineNanos))
                 .map(fetched -> fetched.found().stream()
                         .map(StorageMessages.Found::record)
@@ -291,7 +310,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return wanted;
     }
 
-    /** Asks this node's journal; fails while the node may answer reads of no key. */
+    /** Queries this node's journal. Fails while the node may not serve reads of any key. */
     Future<JournalMessages.Reply> askJournal(JournalMessages.Request request, long maxBytes, long deadlineNanos) {
         return Coordinator.guarded(() -> {
             ReadGate.Held held = readGate.held();
@@ -299,14 +318,15 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
             return bus.ask(
                             new StorageMessages.AskJournal(request, held.generation(), maxBytes),
                             remaining(deadlineNanos))
-                    // The answer must name the journal and the keys of one moment.
+                    // The reply must give the journal and the held ranges as of the same moment, so retry if the ranges
+                    // changed.
                     .compose(reply -> readGate.held().equals(held)
                             ? Future.succeededFuture(new JournalMessages.Reply(reply.journal(), ranges, reply.answer()))
                             : askJournal(request, maxBytes, deadlineNanos));
         });
     }
 
-    /** Completes when the file is on disk. */
+    /** Replaces a state file, and completes when it is durable. */
     <T> Future<Void> save(StateFile<T> file, T value) {
         return ask(new StorageMessages.SaveFile(file.name(), file.encoder().apply(value)));
     }
@@ -349,7 +369,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         });
     }
 
-    /** A page of the records that have a promise; the cursor of the first is null. */
+    /** Returns a page of the records that have a Paxos promise. The cursor is null for the first page. */
     Future<TransferPage> reserved(Predicate<String> wanted, String cursor) {
         return ask(new StorageMessages.NextReserved(wanted, false, cursor)).compose(slice -> {
             try {
@@ -415,7 +435,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return ask(new StorageMessages.SetAside(List.copyOf(records)));
     }
 
-    /** Removes the reserved keys, but for plain writes; completes when no crash can bring them back. */
+    /** Removes the reserved keys, except those that hold a plain write. Completes when no crash can bring them back. */
     Future<Void> discardReservedKeys() {
         Promise<Void> removed = Promise.promise();
         discardReservedKeys(null, removed);

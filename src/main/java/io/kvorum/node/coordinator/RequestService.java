@@ -26,8 +26,9 @@ import io.vertx.core.Future;
 import java.util.function.Supplier;
 
 /**
- * Answers the reads and writes among {@link CoordinatorMessages}. It has no state of its own and is handed all that it shares
- * with others, so that a node may have one on each loop that takes requests.
+ * Handles the client reads and writes among {@link CoordinatorMessages}. It checks startup, protocol level and clocks,
+ * and then calls the coordinator. It has no state of its own, so a node could have one on each loop that takes
+ * requests.
  */
 final class RequestService {
     private final Coordinator coordinator;
@@ -43,7 +44,11 @@ final class RequestService {
             .on(CoordinatorMessages.RepairKey.class, this::repair)
             .on(CoordinatorMessages.Write.class, this::write);
 
-    /** @param ports the time that requests may take */
+    /**
+     * Creates the service.
+     *
+     * @param ports supplies the timing for requests that have to wait
+     */
     RequestService(
             Coordinator coordinator, Proposer proposer, Members members, OwnStorage storage, ReplicationPorts ports) {
         this.coordinator = coordinator;
@@ -59,7 +64,10 @@ final class RequestService {
         return handlers.answer(message);
     }
 
-    /** A request that needs no more than all members know takes no detour. */
+    /**
+     * Runs the work once the cluster has reached the level and the clocks have been compared. If the level is already
+     * reached, it skips that wait.
+     */
     private <T> Future<T> onceKnown(Level level, long deadlineNanos, Supplier<Future<T>> work) {
         return levels.isReached(level)
                 ? clocks.onceCompared(work)
@@ -80,7 +88,7 @@ final class RequestService {
             clocks.requireTime();
             return coordinator.read(request);
         }
-        // The read may be the first call that a member answers, before any ping has brought its clock.
+        // This read may be the first call that a member responds to, before any ping has reported that member's clock.
         return coordinator
                 .read(request)
                 .compose(answer -> dependsOnTime(answer) && clocks.isComparisonDue()
@@ -95,7 +103,10 @@ final class RequestService {
         return answer;
     }
 
-    /** In an answer, a value that has ended looks like a tombstone. */
+    /**
+     * Whether the response could depend on the clock. Tombstones count, because an expired value looks like a tombstone
+     * in a response.
+     */
     private static boolean dependsOnTime(ReadAnswer answer) {
         for (Sibling sibling : answer.versioned().siblings()) {
             if (sibling.isTombstone() || sibling.expiresMillis() != Expiry.NEVER_MILLIS) {
@@ -123,7 +134,7 @@ final class RequestService {
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
         startup.requireOpen();
         WriteRequest request = write.request();
-        // Who forwards a write has asked already, and may have heard sooner that the level rose.
+        // The forwarding node has already checked the level, and may have learned of an upgrade before this node.
         Level needed = request.forwarded() ? Level.RELEASED : request.level();
         return onceKnown(
                 needed,

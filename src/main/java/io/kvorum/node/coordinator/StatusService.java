@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Tells how this node is, and asks the other members the same. The figures are those of the metrics, so both always agree. Used
- * on the coordinator's loop.
+ * Reports this node's status, and collects the statuses of the other members. The figures are read from the metrics, so
+ * status and metrics always agree. Used on the coordinator's loop.
  */
 public final class StatusService {
     private final ClusterViews views;
@@ -54,7 +54,11 @@ public final class StatusService {
     private final MeterRegistry registry;
     private final String version = BuildVersion.read();
 
-    /** @param registry has the figures of this node */
+    /**
+     * Creates the service.
+     *
+     * @param registry the metrics from which this node's figures are read
+     */
     public StatusService(
             ClusterViews views,
             Peers peers,
@@ -77,7 +81,7 @@ public final class StatusService {
         this.registry = registry;
     }
 
-    /** Has this answer what concerns it. */
+    /** Registers the handlers for status requests. */
     public void addTo(HandlerTable handlers) {
         handlers.on(GetStatus.class, get -> Future.succeededFuture(own()));
         handlers.on(GetClusterStatus.class, get -> all());
@@ -121,7 +125,7 @@ public final class StatusService {
                 usage.isFull());
     }
 
-    /** Null while it is not known. */
+    /** Returns the storage status, or null if it is not known yet. */
     private StorageStatus storage() {
         Gauge engine = registry.find("kvorum.storage.engine").gauge();
         return engine == null
@@ -144,7 +148,7 @@ public final class StatusService {
         return readGate.isClosed() ? NodeStatus.RECEIVING : NodeStatus.UP;
     }
 
-    /** Null while it is not known. */
+    /** Returns a gauge's value, or null if it is not known. */
     private Long figure(String name) {
         Gauge gauge = registry.find(name).gauge();
         double value = gauge == null ? Double.NaN : gauge.value();
@@ -162,7 +166,7 @@ public final class StatusService {
                 .status());
     }
 
-    /** Never fails. */
+    /** Gets a member's status. The future never fails, because a failed call is reported as a status too. */
     private Future<MemberStatus> status(MemberView member, double share, Topology topology) {
         Future<NodeStatus> asked =
                 member.self() ? Future.succeededFuture(own()) : peers.ask(member.member(), PeerCalls.STATUS, null);

@@ -21,13 +21,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What the statuses of all nodes together say of the cluster. */
+/** Combines the statuses of all nodes into the status of the cluster, with its fault tolerance and warnings. */
 final class StatusSummary {
     private final ClusterView view;
     private final List<MemberStatus> nodes;
     private final Map<String, String> zones;
 
-    /** @param nodes the members, and those that are joining */
+    /**
+     * Creates a summary.
+     *
+     * @param nodes the statuses of the members and of the joining nodes
+     */
     StatusSummary(ClusterView view, List<MemberStatus> nodes) {
         this.view = view;
         this.nodes = nodes;
@@ -54,7 +58,7 @@ final class StatusSummary {
 
     private List<String> warnings(Layout layout) {
         List<String> warnings = new ArrayList<>(NodeWarnings.of(told()));
-        // The change that is under way may be the remedy.
+        // Omit zone warnings during a layout change, which may be their remedy.
         if (view.move() == null) {
             warnings.addAll(ZoneWarnings.of(layout.ring(), zones));
         }
@@ -72,12 +76,15 @@ final class StatusSummary {
                         : null);
     }
 
-    /** A node takes writes even while it starts and answers no reads. */
+    /** Whether the node accepts writes. It does so even while it is starting and serves no reads. */
     private static boolean writes(MemberStatus node) {
         return answers(node) && (sickness(node) == null || !sickness(node).blocksWrites());
     }
 
-    /** Even a slow disk is no reserve: after one more failure, every write would wait for it. */
+    /**
+     * Whether the node counts toward fault tolerance. Even a slow disk does not, because after one more failure every
+     * write would wait for it.
+     */
     private static boolean isHealthy(MemberStatus node) {
         return answers(node) && sickness(node) == null;
     }
@@ -94,7 +101,10 @@ final class StatusSummary {
         return answers(node) && !node.state().equals(NodeStatus.STARTING);
     }
 
-    /** A node does not tell which ranges it still lacks, so one that receives counts for none. */
+    /**
+     * Whether the node serves reads of all its ranges. A node does not report which ranges it still lacks, so a
+     * receiving node counts for none.
+     */
     private static boolean readsAll(MemberStatus node) {
         return reads(node) && !node.state().equals(NodeStatus.RECEIVING);
     }

@@ -26,9 +26,9 @@ import io.kvorum.version.Level;
 import io.vertx.core.Future;
 
 /**
- * Coordinates plain reads and writes on a front loop, so that the home loop only has the store's part of them. A request that needs a
- * round, or that may have to wait for the start, its replicas, a level or the clocks, is handed to the home loop as a whole.
- * Used on its front loop.
+ * The coordinator of a front loop. It handles plain reads and writes, leaving only their storage work to the home loop.
+ * It hands over a whole request if that needs Paxos, or may have to wait for startup, replicas, a protocol level or a
+ * clock comparison. Used on its front loop.
  */
 public final class FrontService {
     private final CoordinatorService service;
@@ -41,8 +41,8 @@ public final class FrontService {
     /**
      * Wires a front loop.
      *
-     * @param service that of the home loop, which has started
-     * @param ports of this loop
+     * @param service the home loop's service, which must have started
+     * @param ports this loop's ports
      */
     public FrontService(
             KvorumConfig config,
@@ -77,7 +77,7 @@ public final class FrontService {
                 NodeOptions.forwarder(config, service.members().levels(), replication, ports.entropy()));
     }
 
-    /** Answers what {@link CoordinatorService#request} answers. */
+    /** Handles the same messages as {@link CoordinatorService#request}. */
     public Future<?> request(BusMessage<?> message) {
         if (!PeerStartupWait.isNeedless(message, service, view)) {
             return home.ask(message);
@@ -109,17 +109,20 @@ public final class FrontService {
         return service.members().levels().isReached(level) && hasTime();
     }
 
-    /** While most members agree with the node's time, no comparison of clocks is due and no request is refused for the clock. */
+    /**
+     * Whether a majority agrees with this node's time. If so, no clock comparison is due, and no request is refused
+     * because of the clock.
+     */
     private boolean hasTime() {
         return ports.clock().state().hasMajority();
     }
 
-    /** Reads of large records that wait for memory. Callable from any thread. */
+    /** Returns the number of large reads that are waiting for memory. Callable from any thread. */
     public int waitingReads() {
         return coordinator.waitingReads();
     }
 
-    /** Items that wait to be sent to peers. Callable from any thread. */
+    /** Returns the number of items that are waiting to be sent to peers. Callable from any thread. */
     public int waitingForPeers() {
         return links.waiting();
     }

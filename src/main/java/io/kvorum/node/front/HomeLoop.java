@@ -12,10 +12,10 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 
-/** A front loop's way over the event bus to the home loop, which has the members, the hints and all rounds. */
+/** A front loop's event bus client for the home loop, which owns membership, hints and all Paxos rounds. */
 public final class HomeLoop implements FrontLinks.Home {
     private final NodeBus bus;
-    /** No client waits longer. */
+    /** The longest time that any client waits. */
     private final long timeoutMillis;
 
     public HomeLoop(NodeBus ofFront, KvorumConfig config) {
@@ -23,12 +23,15 @@ public final class HomeLoop implements FrontLinks.Home {
         this.timeoutMillis = RequestRules.waitMillis(config.quorum().maxTimeoutMs());
     }
 
-    /** Sends one of {@link FrontMessages}, or hands a client's request over. */
+    /** Sends one of the {@link FrontMessages}, or hands over a client's request. */
     public <A> Future<A> ask(BusMessage<A> message) {
         return bus.ask(message, timeoutMillis);
     }
 
-    /** The same when a replica may already hold the write. The bus of a node that stops says NOT_READY, which would deny that. */
+    /**
+     * Like {@link #ask}, for when a replica may already hold the write. A stopping node's bus fails with NOT_READY,
+     * which would wrongly claim that nothing was written, so this reports an unknown outcome instead.
+     */
     <A> Future<A> askAfterSending(BusMessage<A> message) {
         return ask(message)
                 .recover(failure -> Future.failedFuture(

@@ -9,7 +9,10 @@ import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
-/** Rounds as a front loop sees them. They all run on the home loop, because the requests of a key must wait in one queue. */
+/**
+ * A front loop's proxy for the Paxos coordinator. All rounds run on the home loop, because the requests for a key must
+ * wait in one queue.
+ */
 final class HomeLoopPaxos implements PaxosCoordinator {
     private final PaxosCoordinator rounds;
     private final HomeLoop home;
@@ -44,7 +47,7 @@ final class HomeLoopPaxos implements PaxosCoordinator {
         return home.ask(new FrontMessages.ReadReserved(key, deadlineNanos));
     }
 
-    /** Only the home loop knows. A plain read finds the promise by itself. */
+    /** Always false, because only the home loop knows. A plain read discovers the promise by itself. */
     @Override
     public boolean isBeingReadAsReserved(String key) {
         return false;

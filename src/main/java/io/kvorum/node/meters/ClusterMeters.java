@@ -21,11 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Shows the member list in force, and what this node knows of each member. */
+/** The metrics of the cluster as this node sees it: membership, peers, voters, clocks and health. */
 public final class ClusterMeters {
     private ClusterMeters() {}
 
-    /** To be called on the coordinator's loop; the parts are read by scrapes on any thread. */
+    /**
+     * Registers the membership and peer metrics. Call this on the coordinator's loop. Scrapes read the arguments from
+     * any thread.
+     */
     public static void register(
             MeterRegistry registry,
             Peers peers,
@@ -50,7 +53,10 @@ public final class ClusterMeters {
         membership.addListener(members);
     }
 
-    /** Shows whether the layout is changing. A node that was let go does not hear how a change ends, and shows none. */
+    /**
+     * Registers the metrics of layout changes. A node that has left the cluster does not learn how a change ends, so it
+     * shows none.
+     */
     public static void register(MeterRegistry registry, Membership membership, String self) {
         Gauge.builder(
                         "kvorum.move.pending",
@@ -71,7 +77,7 @@ public final class ClusterMeters {
                 || !topology.joining().isEmpty();
     }
 
-    /** Shows whether conditional writes wait for voters. */
+    /** Registers the metrics that show whether conditional writes are waiting for voters. */
     public static void register(MeterRegistry registry, VoterMonitor voters) {
         Gauge.builder("kvorum.voters.pending", voters, watch -> isPending(watch.status()) ? 1 : 0)
                 .description("1 while the Paxos voters are changing or this node is catching up before it can vote")
@@ -84,7 +90,7 @@ public final class ClusterMeters {
                 .register(registry);
     }
 
-    /** Shows how this node's clock compares with those of the other members. */
+    /** Registers the metrics that compare this node's clock with the other members' clocks. */
     public static void register(MeterRegistry registry, ClusterClock clock) {
         Gauge.builder("kvorum.clock.wrong", clock, own -> own.state().isAlarming() ? 1 : 0)
                 .description("1 if this node's clock has jumped or is too far from the other members' clocks")
@@ -100,8 +106,8 @@ public final class ClusterMeters {
     }
 
     /**
-     * What is shown of each member, for as long as it is one. Not by a {@code MultiGauge}: a scrape that is under way when the list
-     * changes would find no numbers there.
+     * The per-member gauges, which exist for as long as the node is a member. A {@code MultiGauge} would not do,
+     * because a scrape in progress would find no values when the member list changes.
      */
     private record PerMember(
             MeterRegistry registry,
@@ -143,7 +149,7 @@ public final class ClusterMeters {
         }
     }
 
-    /** Shows whether this node is sick. */
+    /** Registers the metrics that show whether this node is sick. */
     public static void register(MeterRegistry registry, NodeHealth health) {
         for (Sickness sickness : Sickness.values()) {
             Gauge.builder("kvorum.sick", () -> health.diagnosis().confirmed() == sickness ? 1 : 0)

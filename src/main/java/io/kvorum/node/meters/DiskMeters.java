@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
 
 /**
- * Shows how much room the disk has, how much the log takes, and what is set aside. The storage knows its room only while it writes, and others may
- * fill it, so the disk is asked every few seconds. Scrapes get what it last said: they must go on while it hangs.
+ * The disk metrics: free space, the sizes of the log and the table, and set-aside keys. Storage learns the free space
+ * only when it writes, and other processes may fill the disk, so this class polls the disk every few seconds. Scrapes
+ * get the last sample, because they must keep working while the disk hangs.
  */
 public final class DiskMeters {
     private static final long PERIOD_MILLIS = 5_000;
@@ -34,7 +35,7 @@ public final class DiskMeters {
     private volatile double logBytes;
     private volatile Tables tables = Tables.NONE;
     private volatile TableUsage table = TableUsage.NONE;
-    /** Whether the disk has been asked and has not answered yet. */
+    /** True while a poll is in progress. */
     private boolean asking;
 
     private Scheduler.Cancellable next = () -> {};
@@ -44,9 +45,9 @@ public final class DiskMeters {
     }
 
     /**
-     * Asks the disk for the first time, and blocks until it answers.
+     * Takes the first sample, and blocks until the disk responds.
      *
-     * @param reserveBytes room below which writes are refused, without what a table adds
+     * @param reserveBytes the free space below which writes are refused, not counting the table's own reserve
      */
     public DiskMeters(MeterRegistry registry, Disk disk, Figure tableBytes, long reserveBytes) {
         this.tableBytes = tableBytes;
@@ -74,7 +75,7 @@ public final class DiskMeters {
                 .register(registry);
     }
 
-    /** Goes on asking. This and {@link #stop} are called on the scheduler's loop. */
+    /** Starts polling. This method and {@link #stop} are called on the scheduler's loop. */
     public void start(Background background, Scheduler scheduler) {
         next = scheduler.after(PERIOD_MILLIS, () -> {
             if (!asking) {
@@ -85,13 +86,16 @@ public final class DiskMeters {
         });
     }
 
-    /** Shows the open table too. Completes when it has been asked for the first time. */
+    /** Adds the open table to the metrics. Completes after its first sample. */
     public Future<Void> watch(Tables opened, Background background) {
         tables = opened;
         return Future.future(asked -> background.run(this::ask, asked::complete, unknown -> asked.complete()));
     }
 
-    /** The number of records in each set-aside file, by its path in this directory. Callable from any thread. */
+    /**
+     * Returns the number of records in each set-aside file, keyed by its path under this directory. Callable from any
+     * thread.
+     */
     public SortedMap<String, Long> setAside(Path directory) {
         SortedMap<String, Long> byPath = new TreeMap<>();
         setAside.forEach((name, records) -> byPath.put(directory.resolve(name).toString(), records));
@@ -110,7 +114,7 @@ public final class DiskMeters {
             setAside = setAsideCount.update();
             table = tables.usage();
         } catch (IOException | UncheckedIOException unknown) {
-            // The last figures stand, as they do while the disk hangs.
+            // Keep the last sample, as when the disk hangs.
         }
         return null;
     }
@@ -119,7 +123,7 @@ public final class DiskMeters {
         double bytes = tableBytes.read();
         for (String name : disk.list()) {
             double size = valueOf(() -> disk.size(name));
-            // A file may go meanwhile.
+            // The file may have been deleted since it was listed.
             bytes += Double.isNaN(size) ? 0 : size;
         }
         return bytes;

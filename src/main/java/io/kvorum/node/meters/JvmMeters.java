@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What every JVM tells: memory, processor, file handles, uptime. */
+/** The standard JVM metrics: memory, processor, file descriptors and uptime. */
 public final class JvmMeters {
     private JvmMeters() {}
 
@@ -19,7 +19,7 @@ public final class JvmMeters {
         new UptimeMetrics().bindTo(registry);
     }
 
-    /** The total time that the JIT compilers have worked; 0 in a JVM that has none or does not say. */
+    /** Returns the total time spent by the JIT compilers, or 0 if the JVM has none or does not report it. */
     public static long compilerMillis() {
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
         return compiler != null && compiler.isCompilationTimeMonitoringSupported()

@@ -9,17 +9,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how late an event loop comes to what is due. Whatever blocks it, a long task, a collection of the heap, a
- * processor that others take, every request on it waits that long. Used on that loop.
+ * Measures an event loop's lag, by how late its timers fire. Whether the cause is a long task, a garbage collection or
+ * a busy processor, every request on the loop waits that long. Used on that loop.
  */
 public final class LoopDelay {
-    /** While the loop has work, a block is seen but for so much of its length. */
+    /** The sampling period of a busy loop. A stall is underestimated by at most this much. */
     private static final long BUSY_PERIOD_MILLIS = 10;
 
-    /** The short period would be most of what an idle node does. */
+    /** The sampling period of an idle loop. With the short period, sampling would be most of what an idle node does. */
     private static final long IDLE_PERIOD_MILLIS = 500;
 
-    /** A loop that coordinates no request counts as busy from this share of a processor on, as a replica or with repairs. */
+    /**
+     * A loop that coordinates no requests still counts as busy at this CPU usage, for example from replica or repair
+     * work.
+     */
     private static final int BUSY_PERCENT = 5;
 
     private final Timer delays;
@@ -33,8 +36,10 @@ public final class LoopDelay {
     private boolean hadRequest;
 
     /**
-     * @param scheduler of the loop to measure
-     * @param cpuNanos the processor time of its thread so far
+     * Registers the metric.
+     *
+     * @param scheduler the scheduler of the loop to measure
+     * @param cpuNanos gives the CPU time of the loop's thread so far
      */
     public LoopDelay(MeterRegistry registry, Scheduler scheduler, Clock clock, LongSupplier cpuNanos) {
         this.cpuNanos = cpuNanos;
@@ -58,7 +63,7 @@ public final class LoopDelay {
         sample();
     }
 
-    /** A request has come, so delays matter however little the loop has to do. */
+    /** Notes a request, which makes the loop count as busy however little CPU it uses. */
     public void noteRequest() {
         hadRequest = true;
     }

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Shows the usage and the limit of each quota, and whether it is used up. A quota that is removed loses its series. */
+/**
+ * The quota metrics: each quota's usage and limit, and whether it is used up. The series of a removed quota disappear.
+ */
 public final class QuotaMeters {
     private final MultiGauge used;
     private final MultiGauge limit;
@@ -27,7 +29,7 @@ public final class QuotaMeters {
                 .register(registry);
     }
 
-    /** To be called whenever the quotas were replaced. */
+    /** Must be called whenever the quotas are replaced. */
     public void show(Quotas quotas) {
         show(used, quotas, QuotaUsage::usedBytes);
         show(limit, quotas, QuotaUsage::limitBytes);

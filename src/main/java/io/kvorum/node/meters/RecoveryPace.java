@@ -1,6 +1,6 @@
 package io.kvorum.node.meters;
 
-/** Which steps of a recovery get a line in the log: the first, one a second, and the end. Used by one thread. */
+/** The rate limit for logging recovery progress: the first step, then one per second, and the last. Not thread-safe. */
 final class RecoveryPace {
     private static final long NANOS = 1_000_000_000;
 
@@ -9,10 +9,10 @@ final class RecoveryPace {
     private long lastNanos;
 
     /**
-     * Whether a step gets a line.
+     * Whether to log this step.
      *
-     * @param bytesRead bytes of {@code bytesTotal} that were read so far
-     * @param nowNanos of a clock that only goes forward
+     * @param bytesRead how much of {@code bytesTotal} has been read
+     * @param nowNanos the time on a monotonic clock
      */
     boolean isDue(long bytesRead, long bytesTotal, long nowNanos) {
         boolean ends = bytesRead >= bytesTotal && !ended;

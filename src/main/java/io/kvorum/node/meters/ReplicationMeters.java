@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows what a node's coordinator does, and writes into the log what an operator must read there. */
+/** Turns the coordinator's events into metrics, and into log lines for the operator. */
 public final class ReplicationMeters implements ReplicationListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.replication");
     private static final String REPAIRS = "Records repaired on a replica by read repair or anti-entropy";
@@ -75,12 +75,12 @@ public final class ReplicationMeters implements ReplicationListener {
         return name.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Shows the number of reads that wait; the supplier is read by scrapes on any thread. */
+    /** Registers a gauge of the reads that are waiting for memory. Scrapes call the supplier from any thread. */
     public void watchReads(LongSupplier waiting) {
         watch("kvorum.reads.waiting", "Large reads that are waiting for free memory", waiting);
     }
 
-    /** Shows the number of records that have ended and are still there; see {@link #watchReads}. */
+    /** Registers a gauge of the expired records that are still stored; see {@link #watchReads}. */
     public void watchExpired(LongSupplier waiting) {
         watch("kvorum.ended.waiting", "Expired records that could not be removed yet", waiting);
     }
@@ -92,7 +92,7 @@ public final class ReplicationMeters implements ReplicationListener {
     private void watch(String name, String description, LongSupplier waiting) {
         Gauge.builder(name, waiting, LongSupplier::getAsLong)
                 .description(description)
-                // Nobody else holds the supplier: held weakly it would go with the next collection.
+                // Nothing else references the supplier, so with a weak reference it would be garbage collected.
                 .strongReference(true)
                 .register(registry);
     }

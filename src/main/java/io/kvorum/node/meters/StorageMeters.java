@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows what a node's storage does, and writes into the log what an operator must read there. */
+/** Turns the storage engine's events into metrics, and into log lines for the operator. */
 public final class StorageMeters implements StorageListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.storage");
 
@@ -33,12 +33,16 @@ public final class StorageMeters implements StorageListener {
     private final DistributionSummary batchRecords;
     private final DistributionSummary batchBytes;
     private final RecoveryPace recoveryPace = new RecoveryPace();
-    /** When the last snapshot was written or found not to be due. */
+    /** When a snapshot was last written, or skipped as unnecessary. */
     private volatile long coveredMillis;
 
     private volatile LongSupplier tableRecordBytes = () -> 0;
 
-    /** @param fatal called when the node cannot go on */
+    /**
+     * Registers the metrics.
+     *
+     * @param fatal called when the node cannot continue
+     */
     public StorageMeters(MeterRegistry registry, Clock clock, Consumer<Throwable> fatal) {
         this.registry = registry;
         this.clock = clock;
@@ -79,7 +83,10 @@ public final class StorageMeters implements StorageListener {
         return (clock.wallMillis() - coveredMillis) / 1000.0;
     }
 
-    /** Shows the number of keys, the memory that all records take, what is left for more, and their limit; read by scrapes on any thread. */
+    /**
+     * Registers gauges of the key count and of the used, free and maximum record memory. Scrapes call the suppliers
+     * from any thread.
+     */
     public void watch(LongSupplier keys, LongSupplier memory, LongSupplier free, LongSupplier limit) {
         watchKeys(keys);
         gauge("kvorum.record.memory.bytes", "Memory used by records, including an allowance for fragmentation", memory);
@@ -87,7 +94,7 @@ public final class StorageMeters implements StorageListener {
         gauge("kvorum.record.memory.limit.bytes", "Effective memory limit for records", limit);
     }
 
-    /** Shows the number of keys alone: memory does not limit records on disk. */
+    /** Registers only the key count, for the disk engine, whose records are not limited by memory. */
     public void watchKeys(LongSupplier keys) {
         gauge("kvorum.keys", "Keys with a value, including expired values that have not been removed yet", keys);
     }
@@ -111,7 +118,7 @@ public final class StorageMeters implements StorageListener {
     private void gauge(String name, String description, LongSupplier value) {
         Gauge.builder(name, value, LongSupplier::getAsLong)
                 .description(description)
-                // Nobody else holds the supplier: held weakly it would go with the next collection.
+                // Nothing else references the supplier, so with a weak reference it would be garbage collected.
                 .strongReference(true)
                 .register(registry);
     }
@@ -122,7 +129,7 @@ public final class StorageMeters implements StorageListener {
         snapshots.increment();
     }
 
-    /** However old the file is, the log behind it is short. */
+    /** Resets the snapshot age, because the log since the last snapshot is short, however old that snapshot is. */
     @Override
     public void snapshotNotDue() {
         coveredMillis = clock.wallMillis();

@@ -12,7 +12,10 @@ import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows how this node receives key ranges: {@code kvorum_transfer_*} and what an operator must read in the log. */
+/**
+ * Turns the events of incoming key range transfers into the {@code kvorum_transfer_*} metrics, and into log lines for
+ * the operator.
+ */
 public final class TransferMeters implements TransferListener {
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.transfer");
 

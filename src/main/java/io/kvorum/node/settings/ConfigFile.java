@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 /**
  * The file that a node's configuration came from.
  *
- * @param loader reads it again, with the environment and the flags that the node was started with; throws {@link ConfigException}
+ * @param loader reloads the file, with the environment and flags that the node started with. It may throw
+ *     {@link ConfigException}
  */
 public record ConfigFile(Path path, Supplier<KvorumConfig> loader) {}

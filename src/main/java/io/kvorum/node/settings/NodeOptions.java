@@ -44,64 +44,92 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From the configuration to what each room wants to know of it. */
+/** Derives each package's settings, and the node's memory budgets, from the configuration. */
 public final class NodeOptions {
     private static final Logger LOG = LoggerFactory.getLogger(NodeOptions.class);
 
-    /** The log's file grows by so much at a time, which one fsync in some hundred pays for. */
+    /** The log is preallocated in steps of this size, so only one fsync in a few hundred pays for a longer file. */
     private static final int LOG_SPACE_BYTES = 1 << 20;
 
-    /** The lanes of a peer with two calls each, four for watches, and some for pings, topologies and key ranges. */
+    /**
+     * Two calls for each of a peer's batchers, four for watches, and a few for pings, member lists and key range
+     * transfers.
+     */
     private static final int CONNECTIONS_PER_PEER = 20;
 
-    /** Each is taken for as long as its write waits for W replicas. */
+    /** Connections for forwarded writes. Each is occupied for as long as its write waits for W replicas. */
     private static final int FORWARDS_PER_PEER = 64;
 
     private static final int POOL_QUEUE = 1_024;
-    /** Shorter than the idle timeout of the peers' servers, lest a call goes out on a connection that is being closed. */
+    /**
+     * Shorter than the idle timeout of the peers' servers, so that no call is sent on a connection that is being
+     * closed.
+     */
     private static final int KEEP_ALIVE_SECONDS = 20;
 
-    /** With all gaps that there may be; a collector needs room to work, and so do requests. */
+    /**
+     * The records' share of the heap, including the maximum of gaps. The garbage collector and requests need the rest.
+     */
     private static final int RECORDS_PERCENT_OF_HEAP = 70;
 
-    /** A node that has memory off the heap is alone in a heap of more than 300 MiB, of which a quarter is enough for the rest. */
+    /**
+     * A node that uses off-heap memory has a heap of more than 300 MiB to itself, and a quarter of that is enough for
+     * the rest.
+     */
     private static final int RECORDS_PERCENT_OF_OWN_HEAP = 75;
 
-    /** Of a small heap, 30% do not hold the program's own objects, the slab that is being filled, and one batch of requests. */
+    /**
+     * In a small heap, 30% is not enough for the program's own objects, the slab being filled, and one batch of
+     * requests.
+     */
     private static final long MIN_BYTES_BESIDE_RECORDS = 20 << 20;
 
-    /** For what waits for the disk, beside all records that there may be. */
+    /** The fraction of the heap for writes that wait for the disk, which must fit beside the maximum of records. */
     private static final int QUEUE_PART_OF_HEAP = 16;
 
-    /** The journal takes up to half as much again, and both must fit beside all records that there may be. */
+    /**
+     * The fraction of the heap for watch views. The journal needs up to half as much more, and both must fit beside the
+     * maximum of records.
+     */
     private static final int WATCH_PART_OF_HEAP = 16;
 
     /**
-     * What a JVM takes outside its heap, some 140 MiB of classes, compiled code, the compilers' own memory, threads and buffers; and
-     * room for a second, small one that checks its health.
+     * The JVM's memory outside the heap: about 140 MiB for classes, compiled code, compilers, threads and buffers, plus
+     * a second, small JVM for health checks.
      */
     private static final long MIN_JVM_BYTES = 208L << 20;
 
-    /** In a larger machine the collector's tables and the buffers of large answers take more. */
+    /**
+     * On a larger machine, the garbage collector's tables and the buffers of large responses need more than the
+     * minimum.
+     */
     private static final int JVM_PART_OF_MACHINE = 7;
 
-    /** For the kernel and the services of a machine that has no limit for the node. */
+    /** Memory left for the kernel and system services, on a machine that sets no memory limit for the node. */
     private static final long SYSTEM_BYTES = 256L << 20;
 
     private static final int SYSTEM_PART_OF_MACHINE = 16;
 
-    /** A table that is only read, at a change of engine, must fit beside a memory that is full of records. */
+    /**
+     * Memory for a table that is only read, during a change of engine. It must fit even when memory is full of records.
+     */
     private static final long CONVERTED_TABLE_BYTES = 16L << 20;
 
     private static final long MIN_TABLE_BYTES = 24L << 20;
 
-    /** Beyond this the page cache is the better use of memory, because it holds the rows compressed. */
+    /**
+     * The table's maximum fraction of the machine's memory. The page cache makes better use of the rest, because it
+     * holds the rows compressed.
+     */
     private static final int TABLE_PART_OF_MACHINE = 6;
 
-    /** The rest is for RocksDB's code, its compactions, and the gaps that malloc leaves. */
+    /**
+     * The table's share of the spare memory. The rest is for RocksDB's code, its compactions, and malloc's
+     * fragmentation.
+     */
     private static final int TABLE_PERCENT_OF_SPARE = 64;
 
-    /** A node that shares its machine knows only its heap, and stays modest. */
+    /** A node that shares its machine knows only its heap size, so its table gets a modest fraction of that. */
     private static final int SHARED_TABLE_PART_OF_HEAP = 8;
 
     private static final long MAX_SHARED_TABLE_BYTES = 256L << 20;
@@ -119,7 +147,7 @@ public final class NodeOptions {
                 config.limits().batchBytes());
     }
 
-    /** How long hints and pulls of key ranges wait for a node that failed. */
+    /** Returns the backoff for retrying hints and key range transfers after a peer has failed. */
     public static Backoff peerRetries(Entropy entropy) {
         return new Backoff(200, 5_000, entropy);
     }
@@ -136,14 +164,14 @@ public final class NodeOptions {
                 busy);
     }
 
-    /** The forwarder of one loop. It gives ids to writes once all members know them. */
+    /** Creates the forwarder of one loop. It gives ids to writes once all members support them. */
     public static Forwarder forwarder(
             KvorumConfig config, LevelMonitor levels, ReplicationPorts ports, Entropy entropy) {
         boolean repeats = config.quorum().retryWrites() && config.conflicts() == ConflictPolicy.LWW;
         return new Forwarder(ports, () -> repeats && levels.isReached(Level.RETRYABLE_WRITES), entropy::nextLong);
     }
 
-    /** How long tombstones are kept, and how long what they supersede may be under way. */
+    /** Returns how long tombstones are kept, and how long the writes that they supersede may still be in transit. */
     public static Retention retention(KvorumConfig config) {
         return new Retention(
                 TimeUnit.SECONDS.toMillis(config.tombstones().keepSeconds()),
@@ -176,7 +204,7 @@ public final class NodeOptions {
         return config.storage().engine() == EngineType.DISK;
     }
 
-    /** Whether jvm.options has sized the heap for records, which this node keeps on disk. */
+    /** Whether jvm.options has sized the heap to hold records, although this node keeps its records on disk. */
     public static boolean hasSurplusHeap(KvorumConfig config) {
         return isOnDisk(config) && MachineMemory.isHeapAutomatic();
     }
@@ -186,7 +214,10 @@ public final class NodeOptions {
         return MachineMemory.heapBytes() / (hasSurplusHeap(config) ? 2 : 1);
     }
 
-    /** The native memory of a table. It fits beside the whole heap, since nothing can keep the JVM from using all of that. */
+    /**
+     * Returns the table's budget of native memory. It must fit beside the whole heap, because nothing can keep the JVM
+     * from using all of that.
+     */
     static long tableBytes(StorageConfig storage, long heap, MachineMemory machine) {
         if (storage.engine() == EngineType.MEMORY) {
             return CONVERTED_TABLE_BYTES;
@@ -202,7 +233,7 @@ public final class NodeOptions {
         return Math.max(MIN_TABLE_BYTES, bytes);
     }
 
-    /** The same for this JVM. Logs the result. */
+    /** Returns and logs the table's budget of native memory for this JVM. */
     public static long tableBytes(KvorumConfig config) {
         long heap = MachineMemory.heapBytes();
         MachineMemory machine = MachineMemory.ofThisJvm();
@@ -222,12 +253,15 @@ public final class NodeOptions {
         return bytes;
     }
 
-    /** What the views of watches may take. */
+    /** Returns the heap limit for the views of watches. */
     public static long watchBytes(KvorumConfig config) {
         return Math.min(config.limits().watchBytes(), MachineMemory.heapBytes() / WATCH_PART_OF_HEAP);
     }
 
-    /** A sentence for each limit that the operator has set above its cap. The defaults may exceed their caps, and mean "as much as fits". */
+    /**
+     * Returns a warning for each limit that the operator has set above its cap. A default may exceed its cap, and then
+     * means "as much as fits".
+     */
     public static List<String> cappedLimits(KvorumConfig config, long heap) {
         LimitsConfig limits = config.limits();
         List<String> warnings = new ArrayList<>();
@@ -259,11 +293,12 @@ public final class NodeOptions {
     }
 
     /**
-     * What the heap and everything else leave of the machine. A larger heap cannot take its place: the JVM sizes it by a percentage
-     * alone, and one that suits a gigabyte leaves a smaller container too little for the JVM itself.
+     * Returns the off-heap memory for records, out of what the heap and everything else leave free. A larger heap
+     * cannot replace it: the JVM sizes the heap only by a percentage, and one that suits a gigabyte leaves too little
+     * for the JVM itself in a smaller container.
      */
     private static long offHeapBytes(long heap, MachineMemory machine) {
-        // The JVM allows as much direct memory as heap, and connections need their part of it.
+        // The JVM allows as much direct memory as heap, and connections need part of it.
         return Math.min(heap / 2, spareBytes(heap, machine));
     }
 
@@ -318,7 +353,7 @@ public final class NodeOptions {
         return vertx.httpClientBuilder()
                 .with(options)
                 .with(pool)
-                // The call that is under way hears of a failure. Without a handler Vert.x would log it as an error too.
+                // The call in progress reports the failure. Without a handler, Vert.x would also log it as an error.
                 .withConnectHandler(connection -> connection.exceptionHandler(failure -> {}))
                 .build();
     }

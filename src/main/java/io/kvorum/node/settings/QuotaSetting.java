@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current value of {@code storage.quotas}, the only setting that a running node takes from its changed file. Thread-safe. */
+/**
+ * The current value of {@code storage.quotas}, the only setting that a running node reloads from its configuration
+ * file. Thread-safe.
+ */
 public final class QuotaSetting {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaSetting.class);
 
@@ -32,7 +35,7 @@ public final class QuotaSetting {
         this.current = config.storage().quotas();
     }
 
-    /** Follows the file from now on, unless it is a pipe, which can be read only once. Blocks. */
+    /** Starts to watch the file for changes, unless it is a pipe, which can be read only once. Blocks. */
     public void watch(FileWatch files, ConfigFile file) {
         if (Files.isRegularFile(file.path())) {
             files.add(List.of(new NamedFile("--conf", file.path(), false)), texts -> take(load(file)));
@@ -76,7 +79,7 @@ public final class QuotaSetting {
         return (field.section().isEmpty() ? settings : settings.getJsonObject(field.section())).getValue(field.name());
     }
 
-    /** Gives the listener the quotas now, and after each change. It must not block. */
+    /** Calls the listener with the current quotas, and again after each change. The listener must not block. */
     public synchronized void listen(Consumer<List<Quota>> next) {
         listener = next;
         next.accept(current);

@@ -3,43 +3,44 @@ package io.kvorum.node.settings;
 import java.util.function.LongSupplier;
 
 /**
- * How much of the heap requests may take: what the records, and the writes that wait for the disk, leave of it. A node full of
- * these must not end because many clients send or read large values at once. Callable from any thread.
+ * The heap budget for requests, which is a share of what records and pending writes leave free. It keeps a full node
+ * from running out of memory when many clients send or read large values at once. Callable from any thread.
  */
 public final class RequestMemory {
-    /** The collector needs the rest to work. */
+    /** The garbage collector needs the rest of the heap. */
     private static final int PERCENT_OF_HEAP = 90;
-    /** Bodies, large reads, and what comes to wait for the disk meanwhile. */
+    /** The free heap is divided among three uses: bodies, large reads, and new writes that wait for the disk. */
     private static final int USES = 3;
 
     private static final int MAX_PART_OF_HEAP = 4;
 
-    /** G1 gives a large array whole regions of the heap, which may be twice what it needs. */
+    /** G1 allocates whole regions to a large array, which may be twice what the array needs. */
     private static final int WASTE = 2;
 
     private final long heap;
     private volatile LongSupplier taken = () -> 0;
 
-    /** @param heap bytes that the JVM may take */
+    /** Creates a budget for a heap of this many bytes. */
     public RequestMemory(long heap) {
         this.heap = heap;
     }
 
     /**
-     * Sets where the storage's use of memory is read.
+     * Sets the source of the storage's memory use.
      *
-     * @param bytes that all records and the writes that wait for the disk take; callable from any thread
+     * @param bytes gives the heap used by records and by writes that wait for the disk; must be callable from any
+     *     thread
      */
     public void watch(LongSupplier bytes) {
         taken = bytes;
     }
 
-    /** Bytes that bodies of requests and answers may have together. */
+    /** Returns the limit on the total size of request and response bodies. */
     public long bodyBytes() {
         return share() / WASTE;
     }
 
-    /** Bytes that reads of large records may take together. */
+    /** Returns the limit on the total size of large records that are being read. */
     public long readBytes() {
         return share();
     }

@@ -32,21 +32,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster of a node that starts: looks around, does what {@link BootstrapDecision} says, and looks again until the node can
- * start or must not. Used on the coordinator's loop.
+ * Finds the cluster of a starting node. It probes the seeds, does what {@link BootstrapDecision} says, and probes again
+ * until the node can start or must give up. Used on the coordinator's loop.
  */
 public final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
-    /** A process that is about to end may still answer for so long. */
+    /**
+     * How long to wait for another process with this node's id to exit. A process that is shutting down may still
+     * respond for this long.
+     */
     private static final long TWIN_MILLIS = 10_000;
-    /** Machines that are switched on together are not equally fast. */
+    /** How long to wait for missing peers, because machines that are switched on together do not boot equally fast. */
     private static final long PATIENCE_MILLIS = 5_000;
-    /** A timeout is weaker evidence than a refused connection that a peer is not running. */
+    /**
+     * A longer wait for peers that time out. A timeout is weaker evidence than a refused connection that a peer is not
+     * running.
+     */
     private static final long UNREACHABLE_PATIENCE_MILLIS = 30_000;
 
     private static final long REPORT_MILLIS = 10_000;
-    /** Keeps a reason that differs at every look from flooding the log. */
+    /** Keeps a reason that changes with every probe round from flooding the log. */
     private static final long CHANGE_REPORT_MILLIS = 2_000;
 
     private static final long FOUNDERS_LOOK_MILLIS = 200;
@@ -71,7 +77,7 @@ public final class Discovery {
     private String reported;
     private long lookNanos;
 
-    /** When the last look began that found too few nodes running. */
+    /** The start time of the last probe round that found too few nodes running. */
     private long fruitlessLookNanos;
 
     Discovery(
@@ -91,9 +97,9 @@ public final class Discovery {
     }
 
     /**
-     * Prepares to look, and shows others from now on that this node has no cluster yet.
+     * Prepares discovery, and publishes that this node has no cluster yet.
      *
-     * @param stored what the node's disk says
+     * @param stored the state on the node's disk
      * @param address this node's advertised address
      */
     public static Discovery of(
@@ -107,7 +113,7 @@ public final class Discovery {
                 config.cluster().join(),
                 config.cluster().founders() == Founders.ALL);
         view.readGate().unconfirmed();
-        // Whoever finds the lives tells the levels too, perhaps on another thread.
+        // Publish the levels first. Any thread that sees the incarnations also reports the levels.
         view.show(stored.levels());
         view.show(stored.incarnations());
         if (stored.topology() == null) {
@@ -136,27 +142,27 @@ public final class Discovery {
                 ports.entropy());
     }
 
-    /** Answers {@link io.kvorum.bus.CoordinatorMessages} until the node knows its cluster. */
+    /** Handles {@link io.kvorum.bus.CoordinatorMessages} until the node knows its cluster. */
     public Future<?> handle(BusMessage<?> message) {
         return newcomer.handle(message);
     }
 
     /**
-     * Begins to look; to be called once.
+     * Starts discovery. Call this only once.
      *
-     * @return what to start with; fails when the node must not start
+     * @return the state to start with, or a failure if the node must not start
      */
     public Future<BootstrapDecision.Start> run() {
         look();
         return found.future();
     }
 
-    /** Completes when this node waits for others that may start only once it is ready itself. */
+    /** Completes when this node is waiting for nodes that may start only after it reports ready. */
     public Future<Void> unhurried() {
         return unhurried.future();
     }
 
-    /** Looks no more; whoever still waits for the node to start hears of it. */
+    /** Stops discovery, which fails a start in progress. */
     public void stop() {
         stopped = true;
         if (!unhurried.future().isComplete()) {
@@ -164,7 +170,10 @@ public final class Discovery {
         }
     }
 
-    /** Whether the node has said that it is ready, and no look that began after this time has found too few nodes running. */
+    /**
+     * Whether discovery may still succeed soon: the node has reported ready, and no probe round since this time has
+     * found too few nodes running.
+     */
     boolean mayFindCluster(long sinceNanos) {
         return unhurried.future().isComplete() && !stopped && fruitlessLookNanos - sinceNanos < 0;
     }
@@ -174,7 +183,7 @@ public final class Discovery {
         look(new LinkedHashSet<>(), new ArrayList<>());
     }
 
-    /** Others may name further addresses, so one look can lead to the next. */
+    /** Probes all addresses not yet asked. Responses may name further addresses, which are then probed too. */
     private void look(Set<String> asked, List<ProbeResult> seen) {
         Set<String> next = decision.addresses(seen);
         next.removeAll(asked);
@@ -220,7 +229,8 @@ public final class Discovery {
     }
 
     private void ask(String address) {
-        // It is a member at once, unless somebody let it go in this moment.
+        // Probe again without delay the first time, because the node is now a member unless it was removed at that very
+        // moment.
         seedProbe
                 .askToJoin(address)
                 .onComplete(taken -> again(asked++ == 0 ? 0 : backoff.delayMillis(rounds)), failure -> {
@@ -270,7 +280,12 @@ public final class Discovery {
         again(decision.join() == null ? FOUNDERS_LOOK_MILLIS : backoff.delayMillis(rounds));
     }
 
-    /** @param often whether somebody waits for the node; founders may wait for days */
+    /**
+     * Logs the reason for waiting, at a limited rate.
+     *
+     * @param often whether to repeat an unchanged reason, because startup is blocked. Founders may wait for days, so
+     *     they do not repeat it
+     */
     private void report(String line, boolean often) {
         long silence = millisSince(reportedNanos);
         boolean isDue = line.equals(reported) ? often && silence >= REPORT_MILLIS : silence >= CHANGE_REPORT_MILLIS;

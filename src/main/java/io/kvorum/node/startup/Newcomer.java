@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Answers {@link CoordinatorMessages} while a node does not know its cluster: it holds nothing, and shows operators the members
- * that its configuration names.
+ * The handler of {@link CoordinatorMessages} while a node does not know its cluster. It refuses requests, because the
+ * node holds no data yet, and shows operators the members that the configuration names.
  */
 final class Newcomer {
     private static final String WAITS =

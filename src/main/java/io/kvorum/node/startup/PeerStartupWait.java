@@ -21,9 +21,10 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Holds back a request that would be refused on old news: the peers that it needs may have started since this node last called them, or
- * last looked for its cluster. The request goes on as soon as enough of them answer, or a later try has failed too. Nothing of it has been
- * applied by then, and it keeps at least half of its time. Used on the coordinator's loop.
+ * Briefly delays a request that would otherwise be refused because of stale information. The peers that it needs may
+ * have started since this node last called them or last looked for its cluster. The request proceeds as soon as enough
+ * peers respond, or a new attempt to reach them has failed too. Nothing has been applied by then, and the request keeps
+ * at least half of its timeout. Used on the coordinator's loop.
  */
 public final class PeerStartupWait {
     private final Discovery discovery;
@@ -32,9 +33,9 @@ public final class PeerStartupWait {
     private final CoordinatorService.Ports ports;
     private final long longestNanos;
 
-    /** What a request needs, and by when. */
+    /** The quorum that a request needs, and its deadline. */
     private record Demand(Function<Layout, Quorum> quorum, long deadlineNanos) {
-        /** Null unless the question is a read, a write or a list. */
+        /** Returns null unless the message is a read, a write or a list request. */
         static Demand of(BusMessage<?> message) {
             if (message instanceof CoordinatorMessages.Write write) {
                 WriteRequest request = write.request();
@@ -71,7 +72,11 @@ public final class PeerStartupWait {
         }
     }
 
-    /** @param service yields null until the node has found its cluster */
+    /**
+     * Creates the wait.
+     *
+     * @param service returns null until the node has found its cluster
+     */
     public PeerStartupWait(
             Discovery discovery,
             Supplier<CoordinatorService> service,
@@ -85,7 +90,7 @@ public final class PeerStartupWait {
         this.longestNanos = TimeUnit.MILLISECONDS.toNanos(timers.peerStartupWaitMillis());
     }
 
-    /** Whether the question can go on without a look at who may have started. Callable from any thread. */
+    /** Whether the message can proceed without checking for newly started peers. Callable from any thread. */
     public static boolean isNeedless(BusMessage<?> message, CoordinatorService service, NodeView view) {
         if (isStarting(service)) {
             return false;
@@ -99,7 +104,9 @@ public final class PeerStartupWait {
         return serviceOrNull == null || serviceOrNull.members().startup().isStarting();
     }
 
-    /** Puts the wait in front of a handler. {@link Discovery} answers in its place while the node has no cluster. */
+    /**
+     * Wraps a handler with the wait. While the node has no cluster, {@link Discovery} responds instead of the handler.
+     */
     public Function<BusMessage<?>, Future<?>> before(BiFunction<CoordinatorService, BusMessage<?>, Future<?>> handler) {
         Function<BusMessage<?>, Future<?>> answer =
                 message -> service.get() == null ? discovery.handle(message) : handler.apply(service.get(), message);

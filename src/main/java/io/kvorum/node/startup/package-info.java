@@ -1,2 +1,2 @@
-/** How a starting node finds its cluster, and what becomes of requests until it has reached its peers. */
+/** How a starting node finds its cluster, and how it handles requests until it has reached its peers. */
 package io.kvorum.node.startup;

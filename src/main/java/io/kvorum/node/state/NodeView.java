@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
- * What the coordinator shows to the other parts of its node, whatever thread they run on. A new topology is shown, with its layout,
- * once the read gate is in step with it: whoever knows it finds no keys open that this node has yet to receive.
+ * The state that the coordinator publishes to the node's other parts, readable from any thread. A new topology and its
+ * layout are published only after the read gate has been updated. A thread that sees the topology therefore never finds
+ * the gate open for keys that this node has yet to receive.
  */
 public final class NodeView {
     private final String node;
@@ -31,7 +32,7 @@ public final class NodeView {
     private volatile Incarnations incarnations;
     private volatile Levels levels;
 
-    /** Nothing is known yet. */
+    /** Creates a view in which nothing is known yet. */
     public NodeView(String node) {
         this(node, new NodeHealth());
     }
@@ -43,12 +44,12 @@ public final class NodeView {
         this.serving = new ServingCheck(node, readGate, () -> topology);
     }
 
-    /** Which keys this node may answer reads of. */
+    /** Returns the gate that tells for which keys this node may serve reads. */
     public ReadGate readGate() {
         return readGate;
     }
 
-    /** Whether the cluster can count on this node. */
+    /** Returns the check of whether the cluster can rely on this node. */
     public ServingCheck serving() {
         return serving;
     }
@@ -57,7 +58,9 @@ public final class NodeView {
         return health;
     }
 
-    /** To be called when the store is open. It is not asked over the bus, because it may hang. */
+    /**
+     * Sets the source of the write progress, once the store is open. It bypasses the bus, because the store may hang.
+     */
     public void watch(Supplier<WriteProgress> ofStore) {
         store = ofStore;
     }
@@ -66,7 +69,7 @@ public final class NodeView {
         return store.get();
     }
 
-    /** To be called when the store is open. */
+    /** Sets the source of the quotas, once the store is open. */
     public void watchQuotas(Supplier<Quotas> ofStore) {
         quotas = ofStore;
     }
@@ -75,7 +78,7 @@ public final class NodeView {
         return quotas.get();
     }
 
-    /** To be called when the disk is open, with the number of records by the path of their set-aside file. */
+    /** Sets the source of the record count of each set-aside file, by path, once the disk is open. */
     public void watchSetAside(Supplier<SortedMap<String, Long>> ofDisk) {
         setAside = ofDisk;
     }
@@ -85,34 +88,41 @@ public final class NodeView {
         return OldFilesStatus.of(known != null && known.isQuarantined(), setAside.get());
     }
 
-    /** Whether keys are on their way to this node, or to others by a move. Scripts wait for the end of that before the next change. */
+    /**
+     * Whether keys are being copied to this node, or to other nodes by a move. Scripts wait for this to end before the
+     * next change.
+     */
     public boolean isTransferring() {
         Topology known = topology;
         return readGate.isClosed()
                 || (known != null && (known.isJoining(node) || known.layout().isMoving()));
     }
 
-    /** The topology in force, null before it is known. */
+    /** Returns the current topology, or null until it is known. */
     public Topology topology() {
         return topology;
     }
 
-    /** The layout in force, null before it is known; never older than a {@link #topology} that was read before. */
+    /**
+     * Returns the current layout, or null until it is known. It is never older than a {@link #topology} read earlier.
+     */
     public Layout layout() {
         return layout;
     }
 
-    /** The node's life and those it knows, null before they are known. */
+    /** Returns this node's incarnation and those that it knows of other nodes, or null until they are known. */
     public Incarnations incarnations() {
         return incarnations;
     }
 
-    /** The levels that the node speaks and uses, and what it heard of the others', null before they are known. */
+    /**
+     * Returns the protocol levels of this node and those that it knows of other nodes, or null until they are known.
+     */
     public Levels levels() {
         return levels;
     }
 
-    /** To be called when the read gate has moved. */
+    /** Publishes a topology and its layout. The read gate must already have been updated. */
     public void show(Topology inForce, Layout ofIt) {
         layout = ofIt;
         topology = inForce;

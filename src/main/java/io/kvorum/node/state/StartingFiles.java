@@ -15,16 +15,16 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the state files in line with the cluster that a starting node has found. */
+/** Reconciles the state files with the cluster that a starting node has found. */
 public final class StartingFiles {
     private static final Logger LOG = LoggerFactory.getLogger(StartingFiles.class);
 
     private StartingFiles() {}
 
     /**
-     * Adds to what the disk says what the others have told. Blocks.
+     * Combines the state on disk with what discovery learned from the other nodes. Blocks.
      *
-     * @throws StorageException when a list on disk is damaged, or the keys were spread by other settings
+     * @throws StorageException if a member list on disk is damaged, or the keys were placed with different settings
      */
     public static StartingState read(StoredState stored, BootstrapDecision.Start start, KvorumConfig config)
             throws IOException {
@@ -48,7 +48,7 @@ public final class StartingFiles {
         QuorumSpec quorum = config.quorum().spec().withN(n(config, start, before, mayChange));
         Placement placement = new Placement(quorum.n(), config.cluster().vnodes());
         keepPlacement(directory, placement, mayChange);
-        // ClusterMoves reports the values that a move has set.
+        // If a move has set the quorum, ClusterMoves logs the warning instead.
         if (start.topology().layout().quorum() == null && overridesGiven(quorum, config.quorum())) {
             LOG.warn(
                     "The configured quorum settings ({}) do not fit the cluster's current N, so this node uses {}."
@@ -70,7 +70,10 @@ public final class StartingFiles {
                 List.copyOf(directory.setAside()));
     }
 
-    /** A W or R that is the majority of the configured N counts as the default, and follows the cluster's N. */
+    /**
+     * Whether the quorum in use overrides an explicit setting. A W or R equal to the majority of the configured N
+     * counts as the default, and follows the cluster's N.
+     */
     private static boolean overridesGiven(QuorumSpec used, QuorumConfig own) {
         int majority = own.spec().majority();
         return (own.isNGiven() && used.n() != own.n())
@@ -78,7 +81,10 @@ public final class StartingFiles {
                 || (own.r() != majority && used.r() != own.r());
     }
 
-    /** A joining node drops all its records, and its own voter lists would be rivals of the cluster's. */
+    /**
+     * Prepares a single node to join another cluster. It must be empty, because a joining node drops all its records.
+     * Its own voter lists are deleted, because they would compete with the cluster's.
+     */
     private static void forgetOwnCluster(StoredState stored, String id) throws IOException {
         if (!stored.isEmpty()) {
             throw new StorageException(
@@ -90,15 +96,15 @@ public final class StartingFiles {
         stored.directory().deleteDurably(StateFile.VOTER);
     }
 
-    /** The N that the node goes by until a move changes it. */
+    /** Returns the N that the node uses until a move changes it. */
     private static int n(
             KvorumConfig config, BootstrapDecision.Start start, Placement beforeOrNull, boolean mayChange) {
         Topology topology = start.topology();
         if (topology.layout().quorum() != null) {
-            // It is of no use any more, but for the voter lists on disk.
+            // The elected layout overrides this N, which now matters only for the voter lists on disk.
             return beforeOrNull == null ? topology.layout().quorum().n() : beforeOrNull.n();
         }
-        // The member that took a joining node in has checked its configuration.
+        // The member that admitted a joining node has already checked its configuration.
         boolean hasApplied = topology.hasApplied(config.node().id());
         boolean takesClusters = !config.quorum().isNGiven() || hasApplied;
         if (takesClusters && start.n() > 0) {
@@ -110,10 +116,12 @@ public final class StartingFiles {
     }
 
     /**
-     * Remembers by which settings the keys are spread over the cluster. Nodes receive keys when the members change, not when the
-     * settings do: with other settings they would answer "never heard of it" for keys that others hold.
+     * Records the settings with which keys are placed on nodes, and refuses a change to them. Nodes receive keys when
+     * the members change, not when the settings do. With different settings they would respond "not found" for keys
+     * that other nodes hold.
      *
-     * @throws StorageException WRONG_PLACEMENT when the keys were spread by other settings, and these may not change
+     * @throws StorageException WRONG_PLACEMENT if the keys were placed with different settings, and these may not
+     *     change
      */
     static void keepPlacement(StateDirectory directory, Placement configured, boolean mayChange) throws IOException {
         Placement before = directory.read(StateFile.PLACEMENT).orElse(null);
@@ -127,20 +135,21 @@ public final class StartingFiles {
                             + flags(before, configured) + ". To run a standalone node, use another --data-dir");
         }
         if (!directory.tryWrite(StateFile.PLACEMENT, configured)) {
-            // What is there is not true any more, and would be held against the next start.
+            // The old file is now wrong, and would make the next start fail.
             directory.delete(StateFile.PLACEMENT);
         }
     }
 
-    /** What the last start was told and this one was not, each flag behind a space. */
+    /** Returns the flags that restore the previous start's settings, each preceded by a space. */
     private static String flags(Placement before, Placement configured) {
         return (before.n() == configured.n() ? "" : " --n " + before.n())
                 + (before.vnodes() == configured.vnodes() ? "" : " --set cluster.vnodes=" + before.vnodes());
     }
 
     /**
-     * What is left of the stored voter under these settings: nothing when its lists gave the keys to voters by others. To be called
-     * once the node may start with them.
+     * Returns the stored voter state if it matches this node id and placement. Otherwise deletes it and returns null,
+     * because its lists assigned keys to voters differently. Call this only once the node may start with these
+     * settings.
      */
     static VoterState voterUnder(String id, Placement placement, VoterState stored, StateDirectory directory)
             throws IOException {

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member list that a node has on disk, with the addresses that the configuration gives. Members may have come and gone since
- * that was written, so it brings nobody in: a new node comes by itself (see {@link BootstrapDecision}).
+ * Loads the member list from disk, and applies the addresses from the configuration. It never adds a configured peer to
+ * the list, because members may have joined and left since the configuration was written. A new node asks to join by
+ * itself (see {@link BootstrapDecision}).
  */
 final class StartingTopology {
     private static final Logger LOG = LoggerFactory.getLogger(StartingTopology.class);
@@ -23,11 +24,11 @@ final class StartingTopology {
     private StartingTopology() {}
 
     /**
-     * Reads it.
+     * Reads the member list.
      *
      * @param address this node's advertised address
-     * @return null when there is none
-     * @throws io.kvorum.storage.StorageException when the list on disk is damaged
+     * @return null if the disk has no member list
+     * @throws io.kvorum.storage.StorageException if the list on disk is damaged
      */
     static Topology read(StateDirectory directory, KvorumConfig config, String address) throws IOException {
         List<Member> configured = configured(config, address);
@@ -58,7 +59,10 @@ final class StartingTopology {
         return topology;
     }
 
-    /** No warnings, because both settings should stay: a node needs them again after losing its disk. */
+    /**
+     * Logs that the stored list overrides cluster.join or cluster.peers. These are not warnings, because a node needs
+     * those settings again after losing its disk.
+     */
     private static void reportStoredMembers(Topology topology, ClusterConfig cluster, List<Member> configured) {
         List<String> unlisted = topology.memberIds().stream()
                 .filter(id ->
@@ -85,14 +89,15 @@ final class StartingTopology {
     }
 
     /**
-     * Moves members to their configured addresses, all together, for they may have swapped them. One whose new address belongs to
-     * a member that does not move stays where it is; but this node always moves, for it knows its own address best.
+     * Moves members to their configured addresses, all at once, because they may have swapped addresses. A member stays
+     * put if its new address belongs to a member that does not move. This node always moves, because it knows its own
+     * address best.
      */
     private static Topology withAddresses(Topology topology, List<Member> configured, Member self) {
         List<Member> moving = new ArrayList<>(configured);
         moving.removeIf(member -> !topology.isNode(member.id()));
         while (moving.removeIf(member -> !member.equals(self) && isTaken(member, topology, moving))) {
-            // A member that stays may be in the way of another one.
+            // Repeat, because a member that stays put may block another member.
         }
         try {
             return topology.move(moving);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes the {@link StateFile}s of the data directory while a node starts. Blocks. */
+/** Reads and writes the {@link StateFile}s of the data directory during startup. All methods may block. */
 public final class StateDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
 
@@ -23,7 +23,11 @@ public final class StateDirectory {
     private final boolean salvage;
     private final List<String> setAside = new ArrayList<>();
 
-    /** @param salvage whether a damaged member list is set aside instead of refused */
+    /**
+     * Creates the accessor.
+     *
+     * @param salvage whether to set a damaged member list aside instead of refusing to start
+     */
     public StateDirectory(Disk disk, Clock clock, boolean salvage) {
         this.disk = disk;
         this.clock = clock;
@@ -31,9 +35,9 @@ public final class StateDirectory {
     }
 
     /**
-     * Empty when the file is missing, or is damaged and the node may go on without it.
+     * Reads a file. Returns empty if it is missing, or if it is damaged and the node may continue without it.
      *
-     * @throws StorageException CORRUPT when it is damaged and the node may not
+     * @throws StorageException CORRUPT if it is damaged and the node must not continue
      */
     <T> Optional<T> read(StateFile<T> file) throws IOException {
         if (!exists(file)) {
@@ -69,7 +73,7 @@ public final class StateDirectory {
         return disk.exists(file.name());
     }
 
-    /** What an operator should know of each list that could not be read. */
+    /** Returns a notice for the operator about each member list that was set aside as unreadable. */
     List<String> setAside() {
         return setAside;
     }
@@ -78,7 +82,7 @@ public final class StateDirectory {
         Durable.replace(disk, file.name(), file.encoder().apply(value));
     }
 
-    /** Yields false when the disk is full. The file is then as it was. */
+    /** Writes a file, or returns false and leaves the file unchanged if the disk is full. */
     <T> boolean tryWrite(StateFile<T> file, T value) throws IOException {
         try {
             write(file, value);
@@ -93,7 +97,7 @@ public final class StateDirectory {
         disk.delete(file.name());
     }
 
-    /** No crash brings the file back. */
+    /** Deletes a file so that no crash can bring it back. */
     void deleteDurably(StateFile<?> file) throws IOException {
         delete(file);
         disk.syncDirectory();

@@ -11,10 +11,10 @@ import io.kvorum.version.MalformedRecordException;
 import java.util.function.Function;
 
 /**
- * A file of cluster state in the data directory, which is always replaced as a whole. {@link StateDirectory} reads it at a start, and
- * {@code OwnStorage.save} writes it while the node runs.
+ * A file of cluster state in the data directory, which is always replaced as a whole. {@link StateDirectory} reads it
+ * at startup, and {@code OwnStorage.save} writes it while the node runs.
  *
- * @param withoutIt tells the operator how the node goes on without the file
+ * @param withoutIt a message that tells the operator how the node continues without the file
  */
 public record StateFile<T>(
         String name, Function<T, byte[]> encoder, Decoder<T> decoder, OnDamage onDamage, String withoutIt) {
@@ -24,21 +24,24 @@ public record StateFile<T>(
             "The node will then get the member list from its peers. If no peers are configured, use --join <member>");
 
     /**
-     * The last topology for which this node held all its key ranges. Written before the node hears of any change, so that a crash
-     * while it receives ranges finds out what is missing.
+     * The last topology for which this node held all its key ranges. It is written before the node learns of any
+     * change, so that after a crash during a transfer the node can tell which ranges are missing.
      */
     public static final StateFile<Topology> SETTLED = memberList(
             "settled.json",
             "Without the file, the node must copy its keys from the other members before it can serve reads");
 
-    /** Damage is as a new disk: the others remember this node, and it receives its ranges anew. */
+    /**
+     * The known incarnations. Damage is treated like a new disk: the other members remember this node, and it receives
+     * its ranges again.
+     */
     public static final StateFile<Incarnations> INCARNATIONS = dispensable(
             "lives.json",
             Incarnations::toJson,
             Incarnations::fromJson,
             "No action is needed: the node will rebuild the file and restore any missing data from the other members");
 
-    /** After damage the node is added again as a new voter. */
+    /** This node's state as a Paxos voter. After damage, the node is added again as a new voter. */
     public static final StateFile<VoterState> VOTER = dispensable(
             "voters.json",
             VoterCodec::encode,
@@ -46,7 +49,7 @@ public record StateFile<T>(
             "The node will rebuild the file. No action is needed unless conditional writes fail;"
                     + " in that case, run \"kvorum cluster status\" and follow its instructions");
 
-    /** The settings by which the keys in the directory were spread over the cluster. */
+    /** The settings with which the keys in the directory were placed on nodes. */
     static final StateFile<Placement> PLACEMENT = dispensable(
             "placement.json",
             StateFile::encode,
@@ -58,16 +61,16 @@ public record StateFile<T>(
     }
 
     public enum OnDamage {
-        /** The node does not start, unless {@code --salvage} lets it set the file aside. For member lists. */
+        /** The node refuses to start, unless {@code --salvage} lets it set the file aside. Used for member lists. */
         REFUSE,
-        /** The node warns, and goes on as if the file were missing. */
+        /** The node logs a warning, and continues as if the file were missing. */
         WARN
     }
 
     /**
-     * The file that records the cluster's levels.
+     * Returns the file that records the cluster's protocol levels.
      *
-     * @param current gives what the file does not hold: the node's id, and the levels that it speaks
+     * @param current supplies what the file does not hold: the node's id, and the levels that it supports
      */
     public static StateFile<Levels> levels(Levels current) {
         return dispensable(

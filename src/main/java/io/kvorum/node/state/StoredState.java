@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the data directory says of this node before anybody was asked.
+ * A starting node's state according to its data directory, before it has contacted any other node.
  *
- * @param directory from which it was read
- * @param topology the last known member list, with the addresses that the configuration gives; null when there is none
- * @param voter what it was as a voter; null when it is a new one
- * @param incarnations the life of its data, this start included, and what it knows of the others'
- * @param levels the levels that this node speaks and uses, and what it heard of the others'
- * @param isEmpty whether it holds no records
+ * @param directory the directory from which the state was read
+ * @param topology the last known member list, with the addresses from the configuration; null if there is none
+ * @param voter the node's state as a Paxos voter; null if it is a new voter
+ * @param incarnations this node's incarnation, including the current start, and those that it knows of other nodes
+ * @param levels the protocol levels that this node supports and uses, and those that it knows of other nodes
+ * @param isEmpty whether the store holds no records
  * @param lostRecords whether recovery had to leave records out
  */
 public record StoredState(
@@ -35,11 +35,11 @@ public record StoredState(
     private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
 
     /**
-     * Reads it from the recovered data directory, and counts this start there. Blocks.
+     * Reads the state from the recovered data directory, and records this start there. Blocks.
      *
      * @param address this node's advertised address
-     * @param recovered what the directory holds; not in use yet
-     * @throws io.kvorum.storage.StorageException when the list on disk is damaged
+     * @param recovered the recovered storage, which is not in use yet
+     * @throws io.kvorum.storage.StorageException if the member list on disk is damaged
      */
     public static StoredState read(
             StateDirectory directory, Entropy entropy, KvorumConfig config, String address, StorageService recovered)
@@ -55,8 +55,9 @@ public record StoredState(
     }
 
     /**
-     * A node that cannot rely on its votes removes the file, and so becomes a new voter: then this is null. To be called before this
-     * start is counted, for a restored copy is known by its missing {@code lives.json}.
+     * Reads the voter state. A node that cannot rely on its past votes deletes the file and gets null, which makes it a
+     * new voter. Call this before recording the current start, because a restored copy is recognized by its missing
+     * {@code lives.json}.
      */
     static VoterState readVoter(StateDirectory directory, boolean lostRecords) throws IOException {
         boolean reliable = !lostRecords && directory.exists(StateFile.INCARNATIONS);
@@ -67,7 +68,10 @@ public record StoredState(
         return voter;
     }
 
-    /** Counts this start on disk before anybody hears of it. Without a readable file a life begins. */
+    /**
+     * Records this start on disk before any other node learns of it. Without a readable file, the node starts over with
+     * a first incarnation.
+     */
     private static Incarnations countStart(StateDirectory directory, Entropy entropy) throws IOException {
         Incarnations incarnations = directory
                 .read(StateFile.INCARNATIONS)
@@ -78,10 +82,10 @@ public record StoredState(
     }
 
     /**
-     * The levels that the node begins with.
+     * Returns the protocol levels with which the node starts.
      *
-     * @param build the highest level that this build knows
-     * @param required the level of the data directory: no build opens it that speaks less
+     * @param build the highest level that this build supports
+     * @param required the data directory's level, which a build must support in order to open it
      */
     private static Levels readLevels(StateDirectory directory, KvorumConfig config, int build, int required)
             throws IOException {

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Computes digests for anti-entropy. A question does a bounded part of the work, in slices between which the store serves others, so
- * the asker sets the pace. Used on the storage loop.
+ * Computes the digests for anti-entropy. Each request does a bounded part of a scan, so the caller sets the pace. The
+ * work runs in slices, between which the store serves other requests. Used on the storage loop.
  */
 final class DigestScans {
     static final int MAX_SCANS = 8;
@@ -39,7 +39,7 @@ final class DigestScans {
         this.slicesPerQuestion = slicesPerQuestion;
         this.clock = clock;
         this.scheduler = scheduler;
-        // Keeps a number from before a restart from naming another node's scan.
+        // Start from the clock, so that a scan number from before a restart cannot refer to another node's scan.
         this.lastNumber = clock.wallMillis();
     }
 
@@ -58,7 +58,10 @@ final class DigestScans {
             this.digests = new long[buckets.count()];
         }
 
-        /** A repeated question may overlap with the first, and find the scan finished. */
+        /**
+         * Hashes a slice, and returns the digests at the end, or null before. A retried request may overlap with the
+         * original, and find the scan finished.
+         */
         long[] slice() {
             hasMore = hasMore
                     && walk.nextHashes((position, hash) -> {
@@ -74,7 +77,12 @@ final class DigestScans {
         }
     }
 
-    /** @throws KvorumException OVERLOADED without room for a new scan, INVALID_REQUEST for one that has ended */
+    /**
+     * Starts or continues a scan.
+     *
+     * @throws KvorumException OVERLOADED if too many scans are in progress, INVALID_REQUEST if the scan no longer
+     *     exists
+     */
     Future<BucketDigests> next(BucketDigests.Request request) {
         Scan scan = request.buckets() == null ? scans.get(request.scan()) : open(request.buckets());
         if (scan == null) {
@@ -98,7 +106,7 @@ final class DigestScans {
         return scan;
     }
 
-    /** Takes slices until one returns the digests. Yields null if the question has had its share before that. */
+    /** Runs slices until one returns the digests. Yields null if the request uses up its budget first. */
     Future<long[]> advance(Consumer<Runnable> prefetch, Supplier<long[]> slice) {
         return advance(prefetch, slice, slicesPerQuestion, clock.nanoTime());
     }
@@ -109,7 +117,7 @@ final class DigestScans {
             if (digests != null || slices == 1 || clock.nanoTime() - sinceNanos >= QUESTION_NANOS) {
                 return Future.succeededFuture(digests);
             }
-            // A timer, because an event loop runs queued tasks before it looks at its sockets again.
+            // Yield with a timer, because an event loop runs queued tasks before it polls its sockets again.
             return Future.<Void>future(turn -> scheduler.after(1, turn::complete))
                     .compose(turn -> advance(prefetch, slice, slices - 1, sinceNanos));
         });

@@ -1,10 +1,11 @@
 package io.kvorum.node.storage;
 
 /**
- * How much of a scan one question to the storage gets. No user sets these; the simulation lowers them, because it has few keys.
+ * Limits on the scan work that one storage request may do. They are not user settings. The simulation lowers them
+ * because it has few keys.
  *
- * @param pageRecords records in a page of a walk
- * @param digestSlices slices of the store that are hashed
+ * @param pageRecords the maximum number of records in a page of a scan
+ * @param digestSlices the maximum number of slices hashed per request
  */
 public record ScanLimits(int pageRecords, int digestSlices) {
     public static final ScanLimits DEFAULT = new ScanLimits(1_024, 64);

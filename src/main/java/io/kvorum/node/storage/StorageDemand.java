@@ -13,14 +13,17 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What a question asks of a store on disk.
+ * The resources that a request needs from a disk store, by which {@link StorageQueue} orders and limits requests.
  *
- * @param keys whose records it reads, each once; empty for a scan, which prefetches for itself
- * @param bytes of heap that it holds while it waits
+ * @param keys the distinct keys whose records the request reads. Empty for a scan, which does its own prefetching
+ * @param bytes the heap that the request holds while it waits
  */
 record StorageDemand(List<String> keys, long bytes) {
 
-    /** Of a question that reads no record. It is never refused: it may ask about a write that is already in the log. */
+    /**
+     * The demand of a request that reads no record. Such a request is never refused, because it may concern a write
+     * that is already in the log.
+     */
     static final StorageDemand NONE = new StorageDemand(List.of(), 0);
 
     private static final int QUESTION_BYTES = 512;

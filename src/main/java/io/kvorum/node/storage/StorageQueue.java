@@ -19,10 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Hands questions to a store that has a thread of its own.
+ * The bounded request queue of a store that runs on its own thread.
  *
- * <p>A question waits for the prefetch of its keys, and for earlier questions about any of them. It waits for no others, because a
- * single read of a disk can stall for 100 ms. A question that is refused here has had no effect.
+ * <p>A request waits for the prefetch of its keys, and for earlier requests for any of the same keys. It does not wait
+ * for other requests, because a single disk read can stall for 100 ms. A request that the queue refuses has had no
+ * effect.
  */
 public final class StorageQueue {
     private final Function<BusMessage<?>, Future<?>> service;
@@ -31,9 +32,9 @@ public final class StorageQueue {
     private final Clock clock;
     private final long maxBytes;
     private final long maxWaitMillis;
-    /** Held by questions that have no answer yet. */
+    /** The heap held by requests that have no response yet. */
     private final AtomicLong bytes = new AtomicLong();
-    /** The latest waiting question about each key. Used on the store's thread. */
+    /** The latest waiting request for each key. Used on the store's thread. */
     private final Map<String, Waiting> lastOfKey = new HashMap<>();
 
     private static final class Waiting {
@@ -42,7 +43,10 @@ public final class StorageQueue {
         private final long arrivedNanos;
         private final Promise<Object> answer = Promise.promise();
         private final List<Waiting> successors = new ArrayList<>();
-        /** Its own prefetch, and each key on which it has a predecessor. */
+        /**
+         * What the request still waits for: one for its own prefetch, plus one for each key on which it has a
+         * predecessor.
+         */
         private int obstacles = 1;
 
         Waiting(BusMessage<?> message, StorageDemand demand, long arrivedNanos) {
@@ -53,9 +57,11 @@ public final class StorageQueue {
     }
 
     /**
-     * @param service answers on the store's thread
-     * @param maxBytes what unanswered questions may hold of the heap; a single one may hold more
-     * @param maxWaitMillis a question that has waited longer is refused: its asker has given up
+     * Creates an empty queue.
+     *
+     * @param service handles requests on the store's thread
+     * @param maxBytes the heap limit for requests without a response; a single request may exceed it
+     * @param maxWaitMillis a request that has waited longer is refused, because its caller has given up
      */
     StorageQueue(
             Function<BusMessage<?>, Future<?>> service,
@@ -72,7 +78,7 @@ public final class StorageQueue {
         this.maxWaitMillis = maxWaitMillis;
     }
 
-    /** Takes a question on the verticle's loop. The answer may come on the store's thread. */
+    /** Accepts a request on the verticle's event loop. The future may complete on the store's thread. */
     public Future<?> handle(BusMessage<?> message) {
         StorageDemand demand = StorageDemand.of(message);
         long held = bytes.get();
@@ -97,7 +103,10 @@ public final class StorageQueue {
         prefetcher.keys(waiting.demand.keys(), () -> removeObstacle(waiting));
     }
 
-    /** A loop, because thousands of questions about a hot key may wait behind one read. */
+    /**
+     * Runs the requests that become unblocked. It loops instead of recursing, because thousands of requests for a hot
+     * key may wait behind one read.
+     */
     private void removeObstacle(Waiting first) {
         Queue<Waiting> relieved = new ArrayDeque<>(1);
         for (Waiting next = first; next != null; next = relieved.poll()) {
@@ -124,7 +133,7 @@ public final class StorageQueue {
         try {
             return service.apply(waiting.message);
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Later questions about the same keys would wait for ever.
+            // If this escaped, later requests for the same keys would wait forever.
             return Future.failedFuture(e);
         }
     }

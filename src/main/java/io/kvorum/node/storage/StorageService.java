@@ -36,7 +36,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Answers {@link StorageMessages} out of a storage engine. Used on one loop, but for what scrapes of the metrics ask. */
+/**
+ * Handles {@link StorageMessages} by calling the storage engine. Used on the store's thread, except for the getters
+ * that metric scrapes call.
+ */
 public final class StorageService {
     private static final int EXPIRED_AT_ONCE = 1_024;
     private static final int EXPIRED_BYTES_AT_ONCE = 1 << 20;
@@ -71,17 +74,17 @@ public final class StorageService {
     }
 
     /**
-     * Recovers the disk's data and serves them.
+     * Recovers the data on disk, and creates a service for it.
      *
      * @param retention how long tombstones are kept
-     * @return fails with {@link io.kvorum.storage.StorageException} when the directory cannot be used
+     * @return fails with {@link io.kvorum.storage.StorageException} if the directory cannot be used
      */
     public static Future<StorageService> open(
             StoragePorts ports, StorageSettings settings, Retention retention, StorageListener listener) {
         return open(ports, settings, retention, listener, ScanLimits.DEFAULT);
     }
 
-    /** The same with other limits. */
+    /** Opens the storage with custom scan limits. */
     public static Future<StorageService> open(
             StoragePorts ports,
             StorageSettings settings,
@@ -100,17 +103,17 @@ public final class StorageService {
         return engine.lostRecords();
     }
 
-    /** What runs here. */
+    /** Returns the build that is running. */
     public Build build() {
         return engine.build();
     }
 
-    /** Whose forms the files of the directory may have. */
+    /** Returns the data directory's format level. */
     public int level() {
         return engine.level();
     }
 
-    /** Keys that hold a value. Callable from any thread. */
+    /** Returns the number of keys that hold a value. Callable from any thread. */
     public int keyCount() {
         return engine.keyCount();
     }
@@ -120,7 +123,7 @@ public final class StorageService {
         return engine.recordMemory();
     }
 
-    /** Bytes of heap that records take, and writes that wait for the disk. Callable from any thread. */
+    /** Bytes of heap used by records and by writes that wait for the disk. Callable from any thread. */
     public long takenMemory() {
         return engine.recordHeapMemory() + engine.pendingMemory();
     }
@@ -130,7 +133,9 @@ public final class StorageService {
         return engine.freeRecordMemory();
     }
 
-    /** Bytes that records like the present ones may take, on the heap and off it. Callable from any thread. */
+    /**
+     * The memory limit for records, on and off the heap, given their current mix of sizes. Callable from any thread.
+     */
     public long recordMemoryLimit() {
         return engine.recordMemoryLimit();
     }
@@ -150,12 +155,15 @@ public final class StorageService {
         return engine.quotas();
     }
 
-    /** Whether it holds no record at all. */
+    /** Whether the store holds no records at all, not even tombstones. */
     public boolean isEmpty() {
         return engine.recordCount() == 0;
     }
 
-    /** The way in for questions when this service runs on a thread of its own; see {@link StorageQueue}. */
+    /**
+     * Creates the queue through which requests reach this service when it runs on its own thread; see
+     * {@link StorageQueue}.
+     */
     public StorageQueue queue(Executor storeThread, long maxBytes, long maxWaitMillis) {
         return new StorageQueue(this::handle, prefetcher, storeThread, clock, maxBytes, maxWaitMillis);
     }
@@ -208,9 +216,9 @@ public final class StorageService {
     }
 
     /**
-     * Answers one of {@link StorageMessages}.
+     * Handles one of the {@link StorageMessages}.
      *
-     * @throws KvorumException when the question was refused and nothing happened
+     * @throws KvorumException if the request was refused and had no effect
      */
     public <A> Future<A> handle(BusMessage<A> message) {
         return handlers.answer(message);
@@ -246,7 +254,7 @@ public final class StorageService {
             } else if (bytes > 0 && bytes + held.length() > fetch.maxBytes()) {
                 answers.add(Found.PUT_OFF);
             } else {
-                // What is only compared counts too: it is read from end to end for that, on the loop.
+                // A record that is only compared counts too, because its digest reads all of it on this loop.
                 bytes += held.length();
                 boolean same = wanted.held() != null && wanted.held().equals(held.digest());
                 answers.add(same ? Found.SAME : Found.of(held.record()));
@@ -332,12 +340,15 @@ public final class StorageService {
         });
     }
 
-    /** The last record may have been lost to a full disk after others had reached it: each is told its own end. */
+    /**
+     * Gives each record its own outcome. A full disk may have dropped the last record after earlier ones were
+     * committed.
+     */
     private void tellApart(List<KvorumException> failures, long[] sequences) {
         for (int i = 0; i < sequences.length; i++) {
             int at = i;
             if (failures.get(at) == null) {
-                // Known by now, so it is called at once.
+                // The outcome is known by now, so the callback runs immediately.
                 engine.whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
             }
         }
@@ -353,7 +364,10 @@ public final class StorageService {
         return taken.future();
     }
 
-    /** The first snapshot may be one that is under way, and has come by a record before it was removed. */
+    /**
+     * Takes two snapshots, because the first call may join a snapshot in progress that copied a record before its
+     * removal.
+     */
     private Future<Void> persistRemovals() {
         return forcedSnapshot().compose(joined -> forcedSnapshot());
     }
@@ -364,7 +378,7 @@ public final class StorageService {
         return taken.future();
     }
 
-    /** A snapshot that failed leaves the one before in use, and the log as it is. */
+    /** Converts a snapshot's failure, which leaves the previous snapshot in use and the log unchanged. */
     private static KvorumException notTaken(Throwable failure) {
         return failure instanceof KvorumException known
                 ? known
@@ -390,14 +404,14 @@ public final class StorageService {
         return new StorageMessages.Stats(engine.keyCount());
     }
 
-    /** Begins an operation of the engine, which calls back with its failure, or with null. */
+    /** Adapts an engine operation, which calls back with its failure or with null, to a future. */
     private static Future<Void> future(Consumer<Consumer<Throwable>> operation) {
         Promise<Void> expired = Promise.promise();
         operation.accept(failure -> expired.complete(null, failure));
         return expired.future();
     }
 
-    /** Makes durable what is pending, takes a last snapshot and leaves the mark of a clean shutdown. */
+    /** Makes pending writes durable, takes a final snapshot, and writes the clean-shutdown marker. */
     public Future<Void> close() {
         ballast.stop();
         return future(engine::close);

@@ -17,20 +17,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Walks over the store slice by slice, so that the storage loop is never held up for long. Other nodes take over key ranges by
- * them; this one compares its records with theirs, and finds what to remove. Each walk sees every record that was there when it
- * began, but for those that are removed meanwhile. Used on the storage loop.
+ * The open scans of the store, which are served slice by slice so that the storage loop is never blocked for long.
+ * Other nodes use scans to take over key ranges. This node uses them to compare its records with other replicas, and to
+ * find records to remove. A scan sees every record that existed when it started and was not removed meanwhile. Used on
+ * the storage loop.
  *
- * <p>A cursor is valid until a later one of its walk is used, so a slice that got lost can be asked for again. It is then read anew,
- * and has a cursor of its own, because it may end at another key.
+ * <p>A cursor stays valid until a later cursor of the same scan is used, so a lost slice can be requested again. The
+ * slice is then read again and gets a new cursor, because it may end at a different key.
  */
 final class StoreWalks {
-    /** Each node that takes over ranges needs one, and this one up to three. */
+    /** Each node that takes over ranges needs one scan, and this node needs up to three. */
     private static final int MAX_WALKS = 32;
-    /** Of one walk. Requests that timed out may still arrive after the one whose answer counts. */
+    /**
+     * The cursors kept per scan. Requests that timed out may still arrive after the request whose response the caller
+     * uses.
+     */
     private static final int MAX_CURSORS = 16;
 
-    /** After so long without a question, a walk gives way to a new one that finds no room. */
+    /** A scan that has been idle this long may be evicted to make way for a new one. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long KEEP_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -44,8 +48,10 @@ final class StoreWalks {
     private long opened;
 
     /**
-     * @param store begins a walk
-     * @param reservedOnly whether these walks show only keys that have a promise
+     * Starts without open scans.
+     *
+     * @param store starts a scan of the store
+     * @param reservedOnly whether the scans visit only keys that have a Paxos promise
      */
     StoreWalks(Function<Selection, Walk> store, boolean reservedOnly, int sliceRecords, Clock clock) {
         this.store = store;
@@ -54,12 +60,12 @@ final class StoreWalks {
         this.clock = clock;
     }
 
-    /** Where a cursor leads, and how many records came before. */
+    /** The position that a cursor stands for, with the number of records before it. */
     private record Position(String cursor, Walk records, long total) {}
 
     private static final class OpenWalk {
         private final long id;
-        /** The one that was asked for last, then those that the answers named. */
+        /** The position that was requested last, followed by those that responses have returned since. */
         private final List<Position> positions = new ArrayList<>();
 
         private long slices;
@@ -80,7 +86,11 @@ final class StoreWalks {
         }
     }
 
-    /** @throws KvorumException INVALID_REQUEST when the cursor is not valid any more */
+    /**
+     * Returns the slice at a cursor, or starts a scan if the cursor is null.
+     *
+     * @throws KvorumException INVALID_REQUEST if the cursor is no longer valid
+     */
     Future<Slice> next(NextSlice asked) {
         long now = clock.nanoTime();
         walks.removeIf(walk -> now - walk.usedNanos > KEEP_NANOS);
@@ -110,7 +120,8 @@ final class StoreWalks {
             List<byte[]> lines = new ArrayList<>();
             List<RecordDigest> digests = new ArrayList<>();
             walk.hasEnded = !take(records, lines, asked.digested() ? digests : null);
-            // Only transfers ask for a last slice again. They want no digests, and their selections are small.
+            // Only transfers request a last slice again, so only their finished scans are kept. They want no digests,
+            // and their selections are small.
             if (walk.hasEnded && asked.digested()) {
                 walks.remove(walk);
             }
@@ -134,7 +145,9 @@ final class StoreWalks {
         return walk;
     }
 
-    /** Returns whether more follow. The digests are null when none are wanted. */
+    /**
+     * Reads a slice into the lists, and returns whether more slices follow. {@code digests} is null if none are wanted.
+     */
     private boolean take(Walk records, List<byte[]> lines, List<RecordDigest> digests) {
         long[] bytes = new long[1];
         return records.next(clock.wallMillis(), record -> {

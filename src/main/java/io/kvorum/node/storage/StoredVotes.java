@@ -13,7 +13,10 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes steps of rounds in the storage, and tells the votes when they are on disk. Used on the storage loop. */
+/**
+ * Applies Paxos steps to local storage, and returns the acceptor's votes once they are durable. Used on the storage
+ * loop.
+ */
 final class StoredVotes {
     private final StorageEngine engine;
     private final Clock clock;

@@ -1,2 +1,2 @@
-/** Answers the storage messages of the event bus from a storage engine. */
+/** The handlers that serve the event bus's storage messages from a storage engine. */
 package io.kvorum.node.storage;
