@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A key's state with only the beginning of each value. It merges as the whole state does, because merges go by dots and timestamps.
+ * A key's state with each value truncated. Excerpts merge like full states, because merging depends on dots and
+ * timestamps.
  *
- * @param sizes bytes of each whole value
+ * @param sizes the full size of each value, in bytes
  */
 public record Excerpt(Versioned state, Map<Dot, Integer> sizes) {
-    /** What is kept of a value. */
+    /** The maximum number of bytes kept of a value. */
     public static final int VALUE_BYTES = 256;
 
     static final Excerpt NOTHING = new Excerpt(Versioned.empty(), Map.of());
@@ -32,7 +33,7 @@ public record Excerpt(Versioned state, Map<Dot, Integer> sizes) {
         return new Excerpt(Versioned.of(whole.context(), siblings, whole.attributes()), Map.copyOf(sizes));
     }
 
-    /** Receipts can be large, and hold values that were taken. */
+    /** Removes the receipts, which can be large and can hold values that were taken. */
     private static Sibling withoutReceipts(Sibling sibling) {
         return new Sibling(
                 sibling.dot(),
@@ -46,8 +47,7 @@ public record Excerpt(Versioned state, Map<Dot, Integer> sizes) {
         if (value == null || value.bytes().length <= VALUE_BYTES) {
             return sibling;
         }
-        // Text is cut between two characters, so that it stays text. UTF-8 has at most three continuation bytes in a
-        // row.
+        // Cut text between characters, so that it stays valid. UTF-8 has at most three continuation bytes in a row.
         int end = VALUE_BYTES;
         while (end > VALUE_BYTES - 3 && (value.bytes()[end] & 0xC0) == 0x80) {
             end--;
@@ -56,7 +56,7 @@ public record Excerpt(Versioned state, Map<Dot, Integer> sizes) {
         return new Sibling(sibling.dot(), sibling.timestamp(), beginning, sibling.attributes());
     }
 
-    /** Bytes of the whole value of a sibling that is no tombstone. */
+    /** The full size in bytes of a sibling's value. The sibling must not be a tombstone. */
     public int size(Sibling value) {
         return sizes.get(value.dot());
     }

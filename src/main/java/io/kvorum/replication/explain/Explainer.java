@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Asks a key's replicas what they hold, and all members which hints they keep. All are asked at once, so an explanation takes no
- * longer than one call to a peer may. Used on the coordinator's loop.
+ * Collects the facts for an {@link Explanation}: what each replica of a key holds, and which hints each member keeps
+ * for it. All nodes are asked in parallel, so an explanation takes no longer than the peer timeout. Used on the
+ * coordinator's event loop.
  */
 public final class Explainer {
     private final ReplicationSettings settings;
@@ -27,10 +28,10 @@ public final class Explainer {
     private final HintKeepers keepers;
     private final LargeReads largeReads;
 
-    /** Leads to the hints of every member, this node's included. */
+    /** The port to the hints of every member, including this node. */
     @FunctionalInterface
     public interface HintKeepers {
-        /** The timestamps of the node's hints of the key, by the replica that each is for. Ends within the peer timeout. */
+        /** The timestamps of the node's hints for the key, by target replica. Completes within the peer timeout. */
         Future<Map<String, HybridTimestamp>> hints(String node, String key);
     }
 
@@ -41,7 +42,7 @@ public final class Explainer {
         this.largeReads = largeReads;
     }
 
-    /** Succeeds whoever answers. */
+    /** Explains the key. Succeeds regardless of which nodes respond. */
     public Future<Explanation> explain(String key, Layout layout) {
         long deadline = ports.nanosIn(settings.peerTimeoutMillis());
         Findings found = new Findings(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
@@ -55,7 +56,7 @@ public final class Explainer {
                 }
             }));
         }
-        // Hints stay with whoever coordinated the write, and that node need not be a replica.
+        // Hints stay on the node that coordinated the write, which need not be a replica.
         for (String node : layout.nodes()) {
             calls.add(keepers.hints(node, key).andThen(kept -> {
                 if (kept.succeeded()) {
@@ -73,14 +74,17 @@ public final class Explainer {
         });
     }
 
-    /** A record is cut as it arrives, so no large one is held while a slow node is waited for. */
+    /** Fetches a record and truncates it on arrival, so that no large record is held while waiting for a slow node. */
     private Future<Excerpt> fetch(String node, String key, long deadline) {
         return ports.replicas()
                 .fetch(node, key, null, deadline)
                 .map(record -> record == null ? Excerpt.NOTHING : Excerpt.of(record.versioned()));
     }
 
-    /** The records of peers arrive in batches of bounded size. A large one of this node waits for memory, as in a read. */
+    /**
+     * Fetches the local record. A large record waits for memory as in a read, whereas peers' records arrive in batches
+     * of bounded size.
+     */
     private Future<Excerpt> own(String key, long deadline) {
         return ports.replicas()
                 .look(key, Record.SMALL_BYTES, false, deadline)

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that is told about one key.
+ * The complete report on one key.
  *
- * @param atMillis the time by which values count as expired
+ * @param atMillis the time that determines which values count as expired
  * @param next null outside a move
- * @param replicas of both layouts, the present ones first
- * @param merged of all that the replicas told
- * @param hintsUnknown the members that did not tell which hints they keep
+ * @param replicas the replicas in both layouts, those of the current layout first
+ * @param merged the merge of all states that the replicas reported
+ * @param hintsUnknown the members that did not report their hints
  */
 public record Explanation(
         String key,
@@ -25,14 +25,14 @@ public record Explanation(
         List<Hint> hints,
         Map<String, Silence> hintsUnknown) {
 
-    /** How a replica stands to the merge of all. */
+    /** How a replica's state compares with the merge of all replicas' states. */
     public enum State {
         CURRENT,
         STALE,
         UNKNOWN
     }
 
-    /** What will bring a replica up to date. */
+    /** The mechanism that will bring a replica up to date. */
     public enum Mend {
         HINT,
         MOVE,
@@ -42,9 +42,9 @@ public record Explanation(
     /**
      * One replica of the key.
      *
-     * @param held null when its state is unknown
-     * @param silence null unless its state is unknown
-     * @param mend null when it is not known to lack anything
+     * @param held the replica's state; null if that is unknown
+     * @param silence why the replica's state is unknown; null if it is known
+     * @param mend null if the replica is not known to lack anything
      */
     public record Replica(String id, State state, Excerpt held, Silence silence, Mend mend) {}
 
@@ -59,17 +59,17 @@ public record Explanation(
     }
 
     /**
-     * What a read with the cluster's R would answer.
+     * The result that a read with the cluster's R would have.
      *
-     * @param mayBeStale whether the stale replicas are enough to answer it by themselves
+     * @param mayBeStale whether the stale replicas alone could form the read's quorum
      */
     public record Read(Outcome outcome, boolean mayBeStale) {}
 
-    /** Whether all replicas hold the same. */
+    /** Whether all replicas hold the same state. */
     public enum Agreement {
         AGREE,
         DIFFER,
-        /** Those that told agree, but not all did. */
+        /** The replicas that responded agree, but not all responded. */
         UNKNOWN
     }
 
@@ -80,7 +80,7 @@ public record Explanation(
         return replicas.isEmpty() || !in(State.UNKNOWN).isEmpty() ? Agreement.UNKNOWN : Agreement.AGREE;
     }
 
-    /** One sentence for people. */
+    /** A short, human-readable summary. */
     public String summary() {
         return Summary.of(this);
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What the nodes have told about one key. Each replica is in {@code held} or in {@code silent}.
+ * The nodes' raw responses about one key. Each replica is in either {@code held} or {@code silent}.
  *
- * @param held by replica
- * @param silent the replicas that did not tell what they hold
- * @param hintsUnknown the members that did not tell which hints they keep
+ * @param held each responding replica's state
+ * @param silent the replicas that did not report their state
+ * @param hintsUnknown the members that did not report their hints
  */
 public record Findings(
         Map<String, Excerpt> held, Map<String, Silence> silent, List<Hint> hints, Map<String, Silence> hintsUnknown) {
@@ -20,21 +20,21 @@ public record Findings(
     /**
      * A record that one node keeps for a replica that missed it.
      *
-     * @param timestamp of the record's last write
+     * @param timestamp the timestamp of the record's last write
      */
     public record Hint(String keeper, String replica, HybridTimestamp timestamp) {}
 
-    /** Why a node did not tell. */
+    /** Why a node did not report. */
     public enum Reason {
-        /** It is down, too slow or too busy. */
+        /** The node is down, too slow or too busy. */
         NO_ANSWER,
-        /** It is starting, or still receives the key's range. */
+        /** The node is starting, or is still receiving the key's range. */
         NOT_READY,
-        /** Its build does not know the question. */
+        /** The node's build does not support the request. */
         OLDER_VERSION
     }
 
-    /** Why a node did not tell, with a detail for people. */
+    /** Why a node did not report, with a human-readable detail. */
     public record Silence(Reason reason, String detail) {
         static Silence of(Throwable failure) {
             if (ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)) {

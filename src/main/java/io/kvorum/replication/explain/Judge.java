@@ -15,7 +15,7 @@ import io.kvorum.version.Sibling;
 import java.util.List;
 import java.util.Map;
 
-/** Makes an explanation of what the nodes have told about a key. */
+/** Derives an {@link Explanation} from the {@link Findings} about a key. */
 final class Judge {
     private final String key;
     private final Layout layout;
@@ -56,12 +56,15 @@ final class Judge {
         if (held == null) {
             return State.UNKNOWN;
         }
-        // Replicas purge tombstones and expired values one after the other, and the first to do so lacks nothing.
+        // Replicas purge tombstones and expired values one after another, and the first to do so is not stale.
         boolean mayHavePurged = held.state().siblings().isEmpty() && liveValues() == 0;
         return mayHavePurged || writes(held).equals(writes(merged)) ? State.CURRENT : State.STALE;
     }
 
-    /** Replicas with the same writes may still differ in their promises, and in whether they have dropped an expired value. */
+    /**
+     * The writes by which replicas are compared. Replicas with the same writes may still differ in their promises, and
+     * in whether they have dropped an expired value.
+     */
     private static List<Map.Entry<Dot, HybridTimestamp>> writes(Excerpt excerpt) {
         return excerpt.state().siblings().stream()
                 .map(sibling -> Map.entry(sibling.dot(), sibling.timestamp()))
@@ -79,7 +82,7 @@ final class Judge {
         return layout.ring().replicas(key).contains(id) ? Mend.READ_REPAIR : Mend.MOVE;
     }
 
-    /** A hint of an earlier write leaves the replica stale. */
+    /** Whether the hint will bring the replica up to date. A hint of an earlier write leaves the replica stale. */
     static boolean mends(Hint hint, String replica, Excerpt merged) {
         return hint.replica().equals(replica)
                 && hint.timestamp().compareTo(merged.state().maxTimestamp()) >= 0;

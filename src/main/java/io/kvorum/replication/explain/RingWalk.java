@@ -11,27 +11,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Why a key has its replicas in one layout: the tokens that are met clockwise from its hash, up to that of the last replica.
+ * The derivation of a key's preference list in one layout: the tokens met clockwise from the key's hash, up to the last
+ * replica's token.
  *
  * @param replicas in preference order
  */
 public record RingWalk(QuorumSpec spec, List<String> replicas, List<Stop> stops) {
-    /** After so many stops, only the first token of each further node is listed. */
+    /** After this many stops, only the first token of each further node is listed. */
     static final int MAX_STOPS = 64;
 
-    /** What a token does for the key. */
+    /** A token's role for the key. */
     public enum Role {
         REPLICA,
-        /** Its node was met before. */
+        /** The token's node was met earlier. */
         REPEAT,
-        /** Its node is passed over, because its zone has enough replicas of the key. */
+        /** The token's node is skipped, because its zone already has enough replicas of the key. */
         SAME_ZONE
     }
 
-    /** A token on the way. The zone is that of its node, and null when the ring knows none. */
+    /** A token on the walk, with its node's zone. The zone is null if the ring has none for that node. */
     public record Stop(Token token, String zone, Role role) {}
 
-    /** The ring alone chooses the replicas. This only retraces its way, so the two cannot disagree. */
+    /** Retraces the walk for a key. The ring alone chooses the replicas, so the walk cannot disagree with it. */
     static RingWalk of(String key, Layout layout) {
         Ring ring = layout.ring();
         List<String> replicas = ring.replicas(key).nodes();

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** An explanation in brief: whether the replicas agree, what a read would answer, and what will mend whom. */
+/**
+ * The short text of an explanation: whether the replicas agree, what a read would return, and what will repair each
+ * stale replica.
+ */
 final class Summary {
     /** A value that the summary can quote: short, on one line, and without invisible characters. */
     private static final Pattern QUOTABLE = Pattern.compile("[^\\p{C}\\p{Zl}\\p{Zp}]{0,40}");

@@ -1,5 +1,6 @@
 /**
- * Explains one key to people: which nodes are its replicas and why, what each holds, and whether they agree. {@link
- * io.kvorum.replication.explain.Explainer} asks the nodes and writes to none. All other classes are pure logic.
+ * Explains one key to an operator: which nodes are its replicas and why, what each replica holds, and whether they
+ * agree. {@link io.kvorum.replication.explain.Explainer} queries the nodes, and writes to none. All other classes are
+ * pure logic.
  */
 package io.kvorum.replication.explain;

@@ -13,20 +13,20 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Which failures one kind of request can stand for every key, beyond those that there are already. During a move it needs its quorum
- * in both layouts.
+ * The further failures that one kind of request can tolerate for every key, in addition to the current failures. During
+ * a move, the request needs a quorum in both layouts.
  *
- * @param nodes so many more may fail, whichever they are
- * @param zone whether any one whole zone may fail instead; null unless all nodes name their zone
+ * @param nodes how many more nodes may fail, regardless of which
+ * @param zone whether any single zone may fail instead; null unless all nodes name their zone
  */
 public record FaultTolerance(int nodes, Boolean zone) {
 
     /**
-     * Judges a layout.
+     * Computes the fault tolerance of a layout.
      *
-     * @param required so many replicas of a key must answer
-     * @param available the nodes that answer now
-     * @param zones by id, where the nodes say that they stand, whether the ring goes by that or not
+     * @param required the number of a key's replicas that must respond
+     * @param available the nodes that currently respond
+     * @param zones the zones that the nodes name, by id, whether or not the ring uses them
      */
     public static FaultTolerance of(
             Layout layout, ToIntFunction<QuorumSpec> required, Set<String> available, Map<String, String> zones) {
@@ -46,10 +46,10 @@ public record FaultTolerance(int nodes, Boolean zone) {
                 zones.keySet().containsAll(layout.nodes()) ? (Boolean) (spareWithoutZone >= 0) : null);
     }
 
-    /** The share of all keys, 0 to 1, of which too few replicas are available in either layout. */
+    /** The fraction of all keys, from 0 to 1, that have too few available replicas in either layout. */
     public static double shareWithoutQuorum(Layout layout, ToIntFunction<QuorumSpec> required, Set<String> available) {
         List<Layout> layouts = both(layout);
-        // The keys up to a token, from the one before it, have the same replicas on both rings.
+        // All keys between two consecutive tokens of the combined rings have the same replicas.
         long[] ends = layouts.stream()
                 .flatMap(one -> one.ring().tokens().stream())
                 .mapToLong(Token::position)
@@ -75,7 +75,7 @@ public record FaultTolerance(int nodes, Boolean zone) {
         return layout.isMoving() ? List.of(layout, layout.next()) : List.of(layout);
     }
 
-    /** All lists of replicas that some key has; an empty one on a ring without nodes. */
+    /** All distinct preference lists of the ring. A ring without nodes has a single empty list. */
     static Set<List<String>> replicaSets(Ring ring) {
         return ring.nodes().isEmpty()
                 ? Set.of(List.of())
@@ -89,7 +89,7 @@ public record FaultTolerance(int nodes, Boolean zone) {
         return countByZone(nodes, zones).values().stream().max(Integer::compare).orElse(0);
     }
 
-    /** Sorted by zone, without the nodes that have none. */
+    /** Counts the nodes in each zone, sorted by zone. Nodes without a zone are ignored. */
     static Map<String, Integer> countByZone(List<String> nodes, Map<String, String> zones) {
         Map<String, Integer> counts = new TreeMap<>();
         nodes.stream().filter(zones::containsKey).forEach(id -> counts.merge(zones.get(id), 1, Integer::sum));

@@ -10,19 +10,19 @@ import java.util.Objects;
 import java.util.OptionalDouble;
 
 /**
- * How far a change of the layout is.
+ * The progress of a layout change.
  *
- * @param summary in one line, like {@code moving from n=1 to n=3: 62%, waiting for node3}
- * @param copied the mean of what the nodes have copied, 0 to 1; null unless a move under way copies keys
+ * @param summary a single line, such as {@code moving from n=1 to n=3: 62%, waiting for node3}
+ * @param copied the mean of the nodes' copy progress, from 0 to 1; null unless a running move copies keys
  * @param waitsFor the nodes that the next step needs, sorted
- * @param detail what it waits for, and what helps
+ * @param detail describes what the change is waiting for, and what would help
  */
 public record MoveProgress(String summary, Double copied, List<String> waitsFor, String detail) {
 
     /**
-     * Sums up what the nodes say.
+     * Summarizes the nodes' statuses.
      *
-     * @param statuses by id, of the nodes that told theirs
+     * @param statuses the statuses of the nodes that responded, by id
      */
     public static MoveProgress of(Layout layout, MoveStatus move, Map<String, NodeStatus> statuses) {
         if (!layout.isMoving()) {
@@ -54,7 +54,7 @@ public record MoveProgress(String summary, Double copied, List<String> waitsFor,
         return move.waitsFor().isEmpty() ? "" : ", waiting for " + String.join(", ", move.waitsFor());
     }
 
-    /** Names the greatest difference. */
+    /** Describes the move by the most significant difference between its layouts. */
     private static String way(Layout from, Layout to) {
         RingMembers before = from.ring().members();
         RingMembers after = to.ring().members();

@@ -13,15 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What is amiss on nodes that are otherwise healthy: their quotas, the files that they reload, and old files. */
+/** Warnings about nodes that are otherwise healthy, concerning their quotas, failed reloads and old files. */
 public final class NodeWarnings {
     private NodeWarnings() {}
 
-    /** The warnings that follow from the statuses of the nodes that answered, given by their ids. */
+    /** Derives the warnings from the statuses of the nodes that responded, given by node id. */
     public static List<String> of(Map<String, NodeStatus> statuses) {
         SortedMap<String, List<QuotaStatus>> quotas = new TreeMap<>();
         statuses.forEach((id, status) -> {
-            // Versions before 0.6.0 do not tell theirs.
+            // Versions before 0.6.0 do not report their quotas.
             if (status.quotas() != null) {
                 quotas.put(id, status.quotas());
             }
@@ -34,7 +34,10 @@ public final class NodeWarnings {
         return warnings;
     }
 
-    /** The files are named only after the check, which appends to them. */
+    /**
+     * The warning about old files. It names the files of set-aside keys only after the check, because the check appends
+     * to them.
+     */
     private static Optional<String> oldFiles(String id, OldFilesStatus status) {
         if (status == null || (!status.checking() && status.setAsideKeys() == 0)) {
             return Optional.empty();
@@ -65,7 +68,10 @@ public final class NodeWarnings {
                 .toList();
     }
 
-    /** Names only the first difference, because one remedy removes them all. */
+    /**
+     * The warning about quotas that differ between nodes. It names only the first difference, because one remedy fixes
+     * them all.
+     */
     private static Optional<String> differing(SortedMap<String, List<QuotaStatus>> quotas) {
         return quotas.values().stream()
                 .flatMap(List::stream)
@@ -90,7 +96,7 @@ public final class NodeWarnings {
                 name(prefix) + " differs between nodes (" + limits + "). Give all nodes the same storage.quotas.");
     }
 
-    /** As configured, because the same share is another number of bytes on each node. */
+    /** The limit as configured, because the same percentage is a different number of bytes on each node. */
     private static String limit(String prefix, List<QuotaStatus> ofNode) {
         return ofNode.stream()
                 .filter(quota -> quota.prefix().equals(prefix))

@@ -4,8 +4,8 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.storage.engine.WriteProgress;
 
 /**
- * Judges a store by samples of its progress. Time is counted in samples, so a pause of the process or a busy processor is not blamed
- * on the disk.
+ * Assesses a store's health from samples of its write progress. Time is counted in samples, so that a process pause or
+ * a busy processor is not blamed on the disk.
  */
 public final class StorageHealth {
     /** The time between two samples while the store {@link #needsSamples}. */
@@ -13,11 +13,16 @@ public final class StorageHealth {
 
     private static final long SLOW_MILLIS = 200;
     private static final long HUNG_MILLIS = 2_000;
-    /** A disk counts as slow after so many slow commits, and as healthy after as many fast ones in a row. */
+    /**
+     * A disk counts as slow after this many slow commits, and as healthy again after as many consecutive fast commits.
+     */
     private static final int COMMITS = 5;
     /** Without any writes, slow commits are forgotten after this time. */
     private static final long FORGET_MILLIS = 30_000;
-    /** A store at its limit has room after each delete, and a slow disk is idle between commits. Neither has recovered. */
+    /**
+     * How long a sickness outlasts its symptom. A full store has free space after each delete, and a slow disk is idle
+     * between commits, but neither has recovered.
+     */
     private static final long HOLD_MILLIS = 2_000;
 
     private WriteProgress last = WriteProgress.IDLE;
@@ -50,12 +55,12 @@ public final class StorageHealth {
         last = now;
     }
 
-    /** Whether some time is being measured. Otherwise an occasional sample is enough. */
+    /** Whether a duration is currently being measured. Otherwise an occasional sample is enough. */
     public boolean needsSamples() {
         return last.pending() || slowCommits > 0 || full != null;
     }
 
-    /** Null while the store is healthy, or only suspected. */
+    /** The confirmed sickness; null while the store is healthy, or only suspected of being sick. */
     public Sickness confirmed() {
         if (stalledMillis >= HUNG_MILLIS) {
             return Sickness.DISK_HUNG;
@@ -63,7 +68,7 @@ public final class StorageHealth {
         return full == null && slowCommits == COMMITS ? Sickness.DISK_SLOW : full;
     }
 
-    /** As {@link #confirmed}, but one slow commit is enough. */
+    /** Like {@link #confirmed}, but a single slow commit is enough. */
     public Sickness suspected() {
         Sickness confirmed = confirmed();
         boolean isSlow = stalledMillis >= SLOW_MILLIS || (slowCommits > 0 && sinceSlowMillis < HOLD_MILLIS);

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Where the zones protect less than their names suggest. */
+/** Warnings about zones that protect less than their configuration suggests. */
 public final class ZoneWarnings {
     private static final String COMMAND = "\"kvorum cluster set --zones on\"";
 
     private ZoneWarnings() {}
 
     /**
-     * One text for each finding, with what helps.
+     * Returns one warning for each finding, with its remedy.
      *
-     * @param named by id, the zones that the nodes name now
+     * @param named the zones that the nodes currently name, by id
      */
     public static List<String> of(Ring ring, Map<String, String> named) {
         Map<String, String> placed = ring.members().zones();
@@ -61,7 +61,10 @@ public final class ZoneWarnings {
                 + ". Set node.zone on them, then run " + COMMAND + ".";
     }
 
-    /** A single copy cannot be spread. */
+    /**
+     * The zones that hold a majority of some key's replicas. None are reported for N=1, because a single copy cannot be
+     * spread.
+     */
     private static List<String> holdingQuorum(Ring ring, Map<String, String> zones) {
         int n = ring.placement().n();
         return n == 1
@@ -73,7 +76,7 @@ public final class ZoneWarnings {
                         .toList();
     }
 
-    /** The zones in which at least so many of the nodes stand. */
+    /** The zones that contain at least the given number of the nodes. */
     private static Stream<String> holding(List<String> nodes, Map<String, String> zones, int least) {
         return FaultTolerance.countByZone(nodes, zones).entrySet().stream()
                 .filter(zone -> zone.getValue() >= least)

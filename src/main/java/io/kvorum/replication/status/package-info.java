@@ -1,2 +1,5 @@
-/** What operators are told about the cluster: which failures it can stand, how far a move is, and what is amiss with zones or nodes. Pure logic. */
+/**
+ * Reports for operators: which failures the cluster can tolerate, how far a move has progressed, and warnings about
+ * zones and nodes. Pure logic.
+ */
 package io.kvorum.replication.status;

@@ -20,38 +20,49 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * A key of a view that has to be read: some replica may hold more than the view shows, or its value has ended.
+ * A key of a view that must be read, because some replica may hold more than the view shows, or because its value has
+ * expired.
  *
- * <p>A read settles the key only for the replicas that took part. One that announced a write may be the very one that the read left out,
- * and one that said nothing may hold a tombstone, which no sweep lists. So a read makes the key dirty for all replicas, and each becomes
- * clean by its own evidence: its last notice equals the view, or its answer to the read adds nothing to the result.
+ * <p>A read settles the key only for the replicas that took part. The replica that announced a write may be the one
+ * that the read left out, and a replica that announced nothing may hold a tombstone, which no sweep lists. A read
+ * therefore makes the key dirty for all replicas, and each replica is cleared only by its own evidence: its last notice
+ * matches the view, or its response to the read adds nothing to the result.
  *
- * <p>A read is <em>local</em> when a quorum's notices carry the digest of this node's own record. Those replicas have then said all that
- * a read would ask them, and need no repair.
+ * <p>A read is <em>local</em> if a quorum's notices carry the digest of this node's own record. Those replicas have
+ * then already supplied all that a read would ask of them, and need no repair.
  */
 final class DirtyKey {
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 2_000;
-    /** How long the first notice of a write waits for the others. A quorum read that began at once would race the write's copies. */
+    /**
+     * How long the first notice of a write waits for the other replicas' notices. An immediate quorum read would race
+     * with the write's copies.
+     */
     private static final long NOTICES_MILLIS = 5;
 
     private final View view;
     private final ViewKey held;
     private final WatchContext context;
-    /** The replicas for which the key is dirty, each with its last notice since then; null without one. */
+    /**
+     * The replicas for which the key is dirty, each with its latest notice since the key became dirty, or null if it
+     * has sent none.
+     */
     private final Map<String, Heard> dirtyFor = new LinkedHashMap<>(4);
-    /** Those who wait for a read that begins after they came. */
+    /** The callers that wait for a read that begins after their request. */
     private final List<Demand> demands = new ArrayList<>(0);
 
     private Read lastRead;
     private boolean isQueued;
     private Scheduler.Cancellable pause = () -> {};
-    /** The length of the pause under way; the highest number without one. */
+    /** The length of the current pause; {@code Long.MAX_VALUE} if there is none. */
     private long pauseMillis = Long.MAX_VALUE;
-    /** Reads in a row that brought nothing new. They come ever more slowly, for a replica may keep failing. */
+    /**
+     * The number of consecutive reads that brought nothing new. Such reads back off, because a replica may keep
+     * failing.
+     */
     private int idleReads;
 
-    /** @param at see {@link View#step} */
+    /** A replica's notice, with the {@link View#step} at which it arrived. */
     private record Heard(long fingerprint, RecordDigest digest, long position, long at) {}
 
     private record Demand(long at, Promise<Boolean> expired) {}
@@ -66,7 +77,7 @@ final class DirtyKey {
         return held;
     }
 
-    /** Whether the view may change, whatever the replicas have said. */
+    /** Whether a read is running or requested, so that the view may change regardless of the replicas' notices. */
     boolean isBeingRead() {
         return isRunning() || !demands.isEmpty();
     }
@@ -79,7 +90,7 @@ final class DirtyKey {
         return dirtyFor.containsKey(node);
     }
 
-    /** Takes a replica's notice. */
+    /** Processes a replica's notice. */
     void hear(String node, Notice notice, long position) {
         long fingerprint = notice.fingerprint();
         Heard before = dirtyFor.get(node);
@@ -96,20 +107,23 @@ final class DirtyKey {
         advance();
     }
 
-    /** Makes the key dirty for all its replicas; returns them. */
+    /** Makes the key dirty for all its replicas, and returns them. */
     List<String> dirtyForAll() {
         List<String> replicas = view.replicas(held.key);
         replicas.forEach(node -> dirtyFor.putIfAbsent(node, null));
         return replicas;
     }
 
-    /** Nothing is known of this member any more. */
+    /** Discards what is known of a member. */
     void forget(String node) {
         dirtyFor.remove(node);
         advance();
     }
 
-    /** Has the key read; yields whether it has no value because that ended. Never fails, and never completes once the view is closed. */
+    /**
+     * Requests a read of the key, and yields whether the key has no value because its value expired. Never fails, and
+     * never completes once the view is closed.
+     */
     Future<Boolean> demand() {
         if (demands.isEmpty()
                 || (lastRead != null && demands.get(demands.size() - 1).at() < lastRead.began)) {
@@ -125,7 +139,7 @@ final class DirtyKey {
         view.settled(held.key, node, Long.MAX_VALUE);
     }
 
-    /** Queues the next read if one is due, or leaves the view's dirty keys. */
+    /** Queues the next read if one is due, or removes the key from the view's dirty keys once it is clean. */
     void advance() {
         if (isRunning() || isQueued) {
             return;
@@ -141,7 +155,7 @@ final class DirtyKey {
         }
     }
 
-    /** How long to wait for notices that may spare a quorum read. */
+    /** How long to wait for notices that may save a quorum read. */
     private long noticesMillis() {
         Quorum quorum = noticeQuorum();
         if (quorum == null || agreedDigest(quorum) != null) {
@@ -150,7 +164,7 @@ final class DirtyKey {
         List<Heard> notices =
                 dirtyFor.values().stream().filter(Objects::nonNull).toList();
         if (notices.isEmpty()) {
-            // No event is known to wait, and the slowest replica may get a deferred copy.
+            // No event is known to be waiting, and the slowest replica may be getting a deferred copy.
             return lastRead != null && lastRead.wasLocal ? FIRST_PAUSE_MILLIS : 0;
         }
         boolean mayYetAgree = notices.stream().allMatch(heard -> heard.digest() != null)
@@ -158,12 +172,15 @@ final class DirtyKey {
         return mayYetAgree ? NOTICES_MILLIS : 0;
     }
 
-    /** Null while there are demands, which no earlier notice can meet. */
+    /**
+     * The quorum of notices for a local read. Null while reads are demanded, because no earlier notice can satisfy a
+     * demand.
+     */
     private Quorum noticeQuorum() {
         return demands.isEmpty() ? view.noticeQuorum(held.key) : null;
     }
 
-    /** The digest that this node has announced, if the quorum's notices agree with it; else null. */
+    /** The digest that this node announced, if a quorum's notices agree with it; otherwise null. */
     private RecordDigest agreedDigest(Quorum quorum) {
         RecordDigest own = announcedBy(context.settings().self());
         return own != null && quorum.isMetBy(node -> own.equals(announcedBy(node))) ? own : null;
@@ -175,15 +192,16 @@ final class DirtyKey {
     }
 
     /**
-     * The digest of the record that a local read may show; null when it takes a quorum read. A read can overtake notices, so these may
-     * agree on something older than the view. They cannot if the own record held all that the read showed, or a mark has begun since.
+     * The digest of the record that a local read may show; null if a quorum read is needed. A read can overtake
+     * notices, so notices may agree on a state older than the view. That is impossible if the local record held
+     * everything that the read showed, or if a mark has begun since.
      */
     private RecordDigest locallyReadable() {
         Quorum quorum = noticeQuorum();
         return quorum != null && held.aheadAt < view.marks().standing().began() ? agreedDigest(quorum) : null;
     }
 
-    /** Further notices may shorten a pause, but do not begin it again. */
+    /** Queues the read after a pause. Further notices may shorten the pause, but do not restart it. */
     private void queueAfter(long millis) {
         if (millis == 0) {
             queue();
@@ -205,14 +223,17 @@ final class DirtyKey {
         context.reads().add(view, this);
     }
 
-    /** A replica that has yet to answer the last read needs no further one, unless it has announced more since. */
+    /**
+     * Whether another read is needed. A replica that has yet to respond to the last read needs none, unless it has sent
+     * a notice since.
+     */
     private boolean isDue() {
         return view.isOpen()
                 && (!demands.isEmpty()
                         || dirtyFor.keySet().stream().anyMatch(node -> lastRead == null || !lastRead.awaits(node)));
     }
 
-    /** Begins the read if it is still due; says whether it did. */
+    /** Begins the read if it is still due, and returns whether it did. */
     boolean begin() {
         isQueued = false;
         if (!isDue()) {
@@ -231,14 +252,14 @@ final class DirtyKey {
         return true;
     }
 
-    /** One read, and what the replicas say to it before and after its result. */
+    /** One read of the key, which also observes the replicas' responses before and after its result. */
     private final class Read implements ReplicaObserver {
         private final long began;
         private final List<String> silent;
         private final Map<String, Versioned> early = new LinkedHashMap<>(4);
         private boolean hasEnded;
         private boolean wasLocal;
-        /** Null before the end, and after a failure. */
+        /** Null until the read ends, and after a failure. */
         private Versioned result;
 
         Read(long began, List<String> replicas) {
@@ -250,7 +271,10 @@ final class DirtyKey {
             return context.cluster().read(held.key, this).map(ReadAnswer::versioned);
         }
 
-        /** Falls back on a quorum read if the record, the notices or the layout have changed during the look. */
+        /**
+         * Reads the local record. Falls back to a quorum read if the record, the notices or the layout changed during
+         * the lookup.
+         */
         Future<Versioned> locally() {
             return context.cluster().look(held.key).compose(own -> {
                 if (own.digest() == null || !own.digest().equals(locallyReadable())) {
@@ -260,7 +284,7 @@ final class DirtyKey {
                 silent.clear();
                 Versioned state = own.record().versioned();
                 early.put(context.settings().self(), state);
-                // The merge resolves siblings from the time of another policy, as a quorum read does.
+                // As in a quorum read, the merge resolves siblings that were written under another conflict policy.
                 return Future.succeededFuture(Versioned.empty()
                         .merge(state, context.settings().policy())
                         .shownAt(context.clock().wallMillis()));
@@ -332,7 +356,7 @@ final class DirtyKey {
             met.forEach(demand -> demand.expired().complete(held.expired));
         }
 
-        /** Settles the key for a replica if the read would have shown the same with it. */
+        /** Settles the key for a replica if including its state would not have changed the read's result. */
         private void judge(String node, Versioned state) {
             if (!addsNothing(state)) {
                 return;
@@ -349,7 +373,10 @@ final class DirtyKey {
             return Fingerprint.of(with.shownAt(now)) == Fingerprint.of(result.shownAt(now));
         }
 
-        /** In the result a value that has ended looks like a tombstone; the replicas' own answers tell the two apart. */
+        /**
+         * Whether a value has expired. In the result, an expired value looks like a tombstone, but the replicas' own
+         * responses tell the two apart.
+         */
         private boolean hasExpired() {
             long now = context.clock().wallMillis();
             Predicate<Sibling> isInResult = value ->

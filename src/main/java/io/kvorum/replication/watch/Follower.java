@@ -13,13 +13,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One stream of events: a position in its view's order of changes. A follower that does not ask for events costs no more than that. */
+/**
+ * One client's stream of events, represented as a position in its view's order of changes. A follower that does not
+ * request events costs no more than that position.
+ */
 final class Follower {
-    /** Looked at twice a second, so no stream is silent for more than 5 seconds. */
+    /**
+     * The time after which a stream is due a signal. It is checked twice a second, so no stream is silent for more than
+     * 5 seconds.
+     */
     static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
 
     private static final int BATCH_BYTES = 64 * 1024;
-    /** What an event takes on its way, beside key and values. */
+    /** The overhead of an event in transit, in addition to its key and values. */
     private static final int EVENT_BYTES = 128;
 
     private static final int VALUES_READ_AHEAD = 32;
@@ -27,25 +33,31 @@ final class Follower {
     private final View view;
     private final WatchRequest request;
     private final WatchContext context;
-    /** What it would resume with; null before it has any. */
+    /** The id with which the client would resume; null until it has one. */
     private WatchId id;
 
     private boolean hasBegun;
     private long position;
-    /** Keys that lost their value until this place are not sent, because a resync has left them out. */
+    /** Keys that lost their value up to this position are not sent, because a resync has already omitted them. */
     private long stateFrom;
-    /** Keys to send before all others, after a resume. */
+    /** The keys to send first after a resume. */
     private List<Missed> missed = List.of();
 
     private boolean needsResync;
-    /** The first event of a follower without state, until it is sent. One that broke off at an earlier event would have no id. */
+    /**
+     * The first event of a follower that did not request the state, until it is sent. A client that disconnected after
+     * any earlier event would have no id.
+     */
     private WatchEvent.Synced start;
-    /** When the mark of its last {@code synced} began, see {@link View#step}; 0 while the next one is due at once. */
+    /**
+     * The {@link View#step} at which the mark of the last {@code synced} began; 0 if the next {@code synced} is due
+     * immediately.
+     */
     private long syncedWith;
 
     private long signalledNanos;
     private Promise<WatchEvents> waiting;
-    /** The last event, once the stream is to end. */
+    /** The final event, once the stream is ending. */
     private WatchEvent end;
 
     Follower(View view, WatchRequest request, WatchId sinceOrNull, WatchContext context) {
@@ -64,17 +76,20 @@ final class Follower {
         return request.values();
     }
 
-    /** Null for a follower that does not resume. */
+    /** The id from which the follower resumes; null if it does not resume. */
     WatchId since() {
         return id;
     }
 
-    /** It needs no key that lost its value at this place or before. */
+    /** The follower needs no key that lost its value at or before the returned position. */
     long needsGoneAfter() {
         return hasBegun ? Math.max(position, stateFrom) : 0;
     }
 
-    /** Begins behind a mark; with all keys, if it asked for them or had an id that is of no use. */
+    /**
+     * Starts the stream after a mark. All keys are sent first if the client requested them, or if its id cannot be
+     * resumed.
+     */
     void begin(Mark.Result mark) {
         needsResync = request.state() || id != null;
         if (!needsResync) {
@@ -85,7 +100,7 @@ final class Follower {
         resume(mark, List.of());
     }
 
-    /** Begins behind a mark, with these keys first. */
+    /** Starts the stream after a mark, sending the given keys first. */
     void resume(Mark.Result mark, List<Missed> keys) {
         hasBegun = true;
         position = mark.changes();
@@ -93,7 +108,7 @@ final class Follower {
         wake();
     }
 
-    /** Ends the stream with this event; without one when it is null. */
+    /** Ends the stream with the given event, or without an event if that is null. */
     void end(WatchEvent lastOrNull) {
         end = lastOrNull;
         if (waiting != null) {
@@ -101,7 +116,10 @@ final class Follower {
         }
     }
 
-    /** See {@link io.kvorum.request.WatchEvents}. A question that still waits has been given up by its asker. */
+    /**
+     * Yields the next events; see {@link io.kvorum.request.WatchEvents}. An earlier request that is still waiting has
+     * been abandoned by its caller.
+     */
     Future<WatchEvents> next() {
         if (waiting != null) {
             answer(new WatchEvents(List.of(), false));
@@ -120,7 +138,7 @@ final class Follower {
         return nowNanos - signalledNanos >= SILENCE_NANOS;
     }
 
-    /** Answers the question that waits, if there is anything to say. */
+    /** Responds to the waiting request, if there is anything to send. */
     void wake() {
         if (waiting == null) {
             return;
@@ -159,7 +177,7 @@ final class Follower {
                         : "The node is still fetching the latest state of the watched keys from their replicas");
     }
 
-    /** Says whether the follower has everything then. */
+    /** Adds pending changes to the batch, and returns whether the follower has then caught up. */
     private boolean addChanges(Batch batch) {
         ViewKeys keys = view.keys();
         if (needsResync || needsGoneAfter() < keys.floor()) {
@@ -193,8 +211,9 @@ final class Follower {
     }
 
     /**
-     * Whether the follower's id says that it has heard of the end of a value that the view shows, as after the clock was set back. A
-     * {@code put} carries no id, so a follower that resumed right after it would keep the value for ever.
+     * Whether the follower's id already covers the expiry of a value that the view shows, as after the clock was set
+     * back. A {@code put} carries no id, so a follower that resumed right after that event would keep the value
+     * forever.
      */
     private boolean idCoversEndOf(ViewKey keyOrNull) {
         return keyOrNull != null && !id.positions().isEmpty() && keyOrNull.expiresMillis <= id.endsMillis();
@@ -206,12 +225,13 @@ final class Follower {
         stateFrom = view.keys().changes();
         missed = List.of();
         syncedWith = 0;
-        // Without positions: a follower that breaks off before the next synced has only some of the keys.
+        // The id has no positions, because a follower that disconnects before the next synced has only some of the
+        // keys.
         id = new WatchId(List.of(), 0, context.clock().wallMillis());
         batch.events.add(new WatchEvent.Resync(id.encode(view.filter())));
     }
 
-    /** Has the values read that the next events need and the view does not hold. */
+    /** Requests reads of the values that the next events need and that the view has not cached. */
     private void readAhead(Stream<ViewKey> next) {
         if (wantsValues()) {
             next.limit(VALUES_READ_AHEAD)
@@ -229,7 +249,7 @@ final class Follower {
         }
     }
 
-    /** The events of one answer. */
+    /** The events of one response. */
     private final class Batch {
         private final List<WatchEvent> events = new ArrayList<>(2);
         private long bytes;
@@ -239,7 +259,7 @@ final class Follower {
             signalledNanos = context.clock().nanoTime();
         }
 
-        /** Adds what the view shows of a key; says whether it could. */
+        /** Adds an event with the view's state of a key, and returns whether that was possible. */
         boolean add(String key, ViewKey heldOrNull, boolean expired) {
             boolean hasValue = heldOrNull != null && heldOrNull.hasValue();
             if (bytes >= BATCH_BYTES || (hasValue && wantsValues() && heldOrNull.putWithValues == null)) {

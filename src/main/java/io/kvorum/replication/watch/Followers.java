@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 
-/** The followers of one view: lets them begin after their first mark, and wakes them when the view has changed. */
+/**
+ * The followers of one view. This class starts each follower after its first mark, and wakes the followers when the
+ * view changes.
+ */
 final class Followers {
-    /** So many are woken in one turn of the loop; requests get theirs in between. */
+    /** The maximum number of followers woken in one turn of the event loop, so that requests can run in between. */
     private static final int WOKEN_AT_ONCE = 512;
 
     private static final int MAX_RESUME_TRIES = 3;
@@ -24,7 +27,7 @@ final class Followers {
     private final View view;
     private final WatchContext context;
     private final Set<Follower> all = new LinkedHashSet<>();
-    /** Those that wait for their first mark. */
+    /** The followers that are waiting for their first mark. */
     private final Map<Follower, Arrival> arriving = new LinkedHashMap<>();
 
     private final Queue<Follower> toWake = new ArrayDeque<>();
@@ -32,10 +35,10 @@ final class Followers {
     private boolean hasNews;
     private int wantingValues;
 
-    /** @param at see {@link View#step} */
+    /** A follower's wait for a mark, with the {@link View#step} at which the wait began. */
     private record Arrival(long at, int tries) {}
 
-    /** What followers have in common that get the same answer from the journals. */
+    /** The part of an id that determines the journals' replay. Followers with equal values share one replay. */
     private record Since(List<Position> positions, long endsMillis) {}
 
     Followers(View view, WatchContext context) {
@@ -55,7 +58,7 @@ final class Followers {
         return !arriving.isEmpty();
     }
 
-    /** The last place in the order of changes up to which no follower needs the keys that lost their value. */
+    /** The last position in the order of changes up to which no follower needs the keys that lost their value. */
     long needGoneAfter() {
         return all.stream().mapToLong(Follower::needsGoneAfter).min().orElse(Long.MAX_VALUE);
     }
@@ -63,7 +66,7 @@ final class Followers {
     void add(Follower follower) {
         all.add(follower);
         wantingValues += follower.wantsValues() ? 1 : 0;
-        // A value that the last node called ended must have ended here too, or it would come back.
+        // A value that the previous node reported as expired must have expired here too, or it would come back.
         long behindMillis = follower.since() == null
                 ? 0
                 : follower.since().clockMillis() - context.clock().wallMillis();
@@ -90,7 +93,7 @@ final class Followers {
         }
     }
 
-    /** Ends all streams with this event. */
+    /** Ends all streams with the given event. */
     void endAll(WatchEvent last) {
         for (Follower follower : List.copyOf(all)) {
             remove(follower);
@@ -98,7 +101,7 @@ final class Followers {
         }
     }
 
-    /** Lets those begin that came before this mark did. */
+    /** Starts the followers that arrived before the given mark began. */
     void marked(Mark.Result mark) {
         Map<Since, Future<Optional<List<Missed>>>> asked = new HashMap<>();
         for (Follower follower : List.copyOf(arriving.keySet())) {
@@ -132,7 +135,7 @@ final class Followers {
         }
     }
 
-    /** Tells those that have waited too long for {@code synced}. */
+    /** Wakes the followers if any of them has waited too long for {@code synced}. */
     void wakeOverdue(long nowNanos) {
         for (Follower follower : all) {
             if (follower.isOverdue(nowNanos)) {
@@ -142,7 +145,7 @@ final class Followers {
         }
     }
 
-    /** Wakes all, after the other reads that end in this turn of the loop. */
+    /** Wakes all followers, after the other reads that end in this turn of the event loop. */
     void wake() {
         hasNews = true;
         if (!isWaking) {

@@ -19,17 +19,17 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * All calls of this node's views to one member's journal. It keeps one long poll there, and sends the views' subscriptions together. So
- * watches take a bounded number of connections, however many there are.
+ * The channel for all calls from this node's views to one member's journal. It keeps one long poll open, and batches
+ * the views' subscriptions, so that any number of watches uses a bounded number of connections.
  */
 final class JournalFeed {
-    /** Of the prefixes in one call, each counted with what its JSON adds. */
+    /** The limit for the prefixes in one call, counting each prefix with its JSON overhead. */
     private static final int MAX_CHARACTERS = 128 * 1024;
 
     private static final int FILTER_CHARACTERS = 32;
     private static final int MAX_LISTINGS = 2;
     private static final long RETRY_MILLIS = 200;
-    /** One poll may fail because this node paused, and the sweep that follows a lost member is dear. */
+    /** A single poll may fail because this node paused, and a member that counts as lost costs an expensive sweep. */
     private static final int FAILURES_UNTIL_LOST = 3;
 
     private final String node;
@@ -42,26 +42,29 @@ final class JournalFeed {
     private int runningListings;
     private long journal;
     private long position;
-    /** A page that is not the last one may lack a key whose entry has moved on, so only complete answers count for marks. */
+    /**
+     * The position of the last complete poll. Only complete polls count for marks, because an earlier page may lack a
+     * key whose entry has moved on.
+     */
     private long completeUpTo;
 
     private int failures;
     private boolean stopped;
 
-    /** Hears what the polls bring. */
+    /** Receives the results of the polls. */
     interface Listener {
-        /** Keys changed in this journal, or the feed has come further in it. */
+        /** Keys have changed in the given journal, or the feed's position in it has advanced. */
         void polled(String node, long journal, Polled polled);
 
-        /** The member has a journal that the views do not know yet, or answers again. */
+        /** The member has a journal that the views do not know yet, or is responding again. */
         void found(String node);
 
-        /** The member does not answer. */
+        /** The member has stopped responding. */
         void lost(String node);
     }
 
     /**
-     * What a member answered to one view's subscription.
+     * A member's response to one view's subscription.
      *
      * @param held see {@link Reply}
      */
@@ -83,12 +86,12 @@ final class JournalFeed {
         stopped = true;
     }
 
-    /** Whether the polls have brought all notices up to this position. */
+    /** Whether the polls have delivered all notices up to the given position. */
     boolean hasHeard(long ofJournal, long upTo) {
         return upTo == 0 || (journal == ofJournal && completeUpTo >= upTo);
     }
 
-    /** Whether the last poll was answered, and from this journal. */
+    /** Whether the last poll succeeded, and came from the given journal. */
     boolean isHearing(long ofJournal) {
         return failures == 0 && journal == ofJournal;
     }
@@ -128,7 +131,7 @@ final class JournalFeed {
         advanceMarks();
     }
 
-    /** Lets the mark go on after the next poll. */
+    /** Advances the mark after the next poll. */
     void advanceAfterPoll(Mark mark) {
         waitingMarks.add(mark);
     }
@@ -148,7 +151,10 @@ final class JournalFeed {
         advanceMarks();
     }
 
-    /** Begins or renews a subscription, by a call that is sent after now. Answers come in the order of these calls. */
+    /**
+     * Starts or renews a subscription, with a call that is sent after this method was invoked. Responses arrive in the
+     * order of invocation.
+     */
     Future<Renewal> subscribe(KeyFilter filter) {
         Promise<Renewal> answer = Promise.promise();
         subscribing.add(new Subscribing(filter, answer));
@@ -198,12 +204,12 @@ final class JournalFeed {
                 .toList();
     }
 
-    /** Asks for a page of a sweep, or for a replay, in turn with the others. */
+    /** Requests a page of a sweep, or a replay. These requests are queued, and only a few run at a time. */
     Future<Reply> list(Request request) {
         Promise<Void> turn = Promise.promise();
         listings.add(turn);
         nextListing();
-        // The member sorts its keys for the first list, which may take longer than one call usually does.
+        // The member sorts its keys for the first list, which may take longer than an ordinary call.
         return turn.future()
                 .compose(come -> context.cluster().ask(node, request, 2 * timeoutMillis()))
                 .onComplete(ended -> context.scheduler().soon(() -> {

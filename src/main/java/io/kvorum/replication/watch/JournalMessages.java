@@ -6,21 +6,25 @@ import io.kvorum.version.RecordDigest;
 import java.util.List;
 import java.util.Objects;
 
-/** What a node that serves watches asks a member's journal, and the answers. Their components are also their form on the wire. */
+/**
+ * The messages between a node that serves watches and a member's journal. The records' components also define their
+ * wire format.
+ */
 public final class JournalMessages {
     private JournalMessages() {}
 
-    /** A question to a journal. */
+    /** A request to a journal. */
     public sealed interface Request {}
 
-    /** What a journal answers; each kind belongs to one kind of request. */
+    /** A journal's response. Each type of response belongs to one type of request. */
     public sealed interface Answer {}
 
     /**
-     * An answer, and who gives it.
+     * A response, together with the journal that gave it.
      *
-     * @param journal the random name of the member's journal; positions mean something only with it
-     * @param held while the member receives key ranges, those that it answers reads of, as {@link KeyRanges} writes them; else null
+     * @param journal the random name of the member's journal. Positions are meaningful only within one journal
+     * @param held while the member is receiving key ranges, the ranges that it serves, in the text form of
+     *     {@link KeyRanges}; otherwise null
      */
     public record Reply(long journal, String held, Answer answer) {
         public Reply {
@@ -30,25 +34,26 @@ public final class JournalMessages {
     }
 
     /**
-     * What a member holds of a key at the position of the answer.
+     * A member's state of a key, as of the position in the response.
      *
-     * @param digest of its durable record; null when only a quorum read can tell what to show, and from builds before 0.5.0
+     * @param digest the digest of the member's durable record. Null if only a quorum read can tell what to show, and
+     *     from builds before 0.5.0
      */
     public record Notice(String key, long fingerprint, RecordDigest digest) {
         public Notice {
             Objects.requireNonNull(key, "key");
         }
 
-        /** Without a digest. */
+        /** Creates a notice without a digest. */
         public Notice(String key, long fingerprint) {
             this(key, fingerprint, null);
         }
     }
 
     /**
-     * Begin or renew this node's subscriptions, and tell the position.
+     * A request to start or renew a node's subscriptions, and to report the journal's position.
      *
-     * @param nowMillis the asker's time, by which values have ended
+     * @param nowMillis the caller's time, which determines which values have expired
      */
     public record Subscribe(String node, List<KeyFilter> filters, long nowMillis) implements Request {
         public Subscribe {
@@ -58,10 +63,10 @@ public final class JournalMessages {
     }
 
     /**
-     * The answer to {@link Subscribe}.
+     * The response to {@link Subscribe}.
      *
-     * @param lastChange the position of the last change that the asker's polls bring
-     * @param subscriptions one for each filter, in their order
+     * @param lastChange the position of the last change that the caller's polls will deliver
+     * @param subscriptions one for each filter, in the same order
      */
     public record Subscribed(long position, long lastChange, List<Renewed> subscriptions) implements Answer {
         public Subscribed {
@@ -70,16 +75,16 @@ public final class JournalMessages {
     }
 
     /**
-     * One subscription.
+     * The state of one subscription.
      *
-     * @param since stays the same while the subscription lasts without a break
-     * @param fingerprint of the key, if the filter is exact; that saves the sweep
+     * @param since stays the same as long as the subscription is uninterrupted
+     * @param fingerprint the key's fingerprint if the filter is exact, which saves the sweep
      */
     public record Renewed(long since, long fingerprint) {}
 
     /**
-     * What changed behind this position of this journal? Waits so long for the first change. A member with another journal answers at once,
-     * from where the asker's polls left off.
+     * A long poll for the changes after a position in a journal. It waits up to {@code waitMillis} for the first
+     * change. A member with a different journal responds immediately, from where the caller's polls left off.
      */
     public record Poll(String node, long journal, long after, long waitMillis) implements Request {
         public Poll {
@@ -87,7 +92,7 @@ public final class JournalMessages {
         }
     }
 
-    /** The answer to {@link Poll}, as {@link io.kvorum.storage.journal.Journal.Page} describes it. */
+    /** The response to {@link Poll}, as described by {@link io.kvorum.storage.journal.Journal.Page}. */
     public record Polled(List<Notice> notices, long position, long next, long droppedUpTo) implements Answer {
         public Polled {
             notices = List.copyOf(notices);
@@ -95,7 +100,7 @@ public final class JournalMessages {
     }
 
     /**
-     * The next keys of a prefix that have a value at the asker's time.
+     * A request for the next keys of a prefix that have a value at the caller's time.
      *
      * @param after null for the first page
      */
@@ -106,9 +111,9 @@ public final class JournalMessages {
     }
 
     /**
-     * The answer to {@link Sweep}.
+     * The response to {@link Sweep}.
      *
-     * @param upTo how far the member has looked; null when there are no more keys
+     * @param upTo how far the member has scanned; null if there are no more keys
      */
     public record Swept(List<Notice> notices, long position, String upTo) implements Answer {
         public Swept {
@@ -116,10 +121,13 @@ public final class JournalMessages {
         }
     }
 
-    /** A place in one member's journal. */
+    /** A position in one member's journal. */
     public record Position(long journal, long position) {}
 
-    /** Which keys changed since the member's own one among these positions, or have a value that ended between these times? */
+    /**
+     * A request for the keys that changed after the member's own position in {@code since}, or whose value expired
+     * between the two times.
+     */
     public record Replay(KeyFilter filter, List<Position> since, long endedAfterMillis, long nowMillis)
             implements Request {
         public Replay {
@@ -129,9 +137,9 @@ public final class JournalMessages {
     }
 
     /**
-     * The answer to {@link Replay}.
+     * The response to {@link Replay}.
      *
-     * @param whole false when the journal cannot tell; then there are no keys
+     * @param whole false if the journal cannot tell, in which case there are no keys
      */
     public record Replayed(boolean whole, List<String> keys) implements Answer {
         public static final Replayed GAP = new Replayed(false, List.of());

@@ -21,19 +21,22 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One attempt to prove that a view has every write that was acknowledged before now.
+ * One attempt to prove that a view has every write that was acknowledged before the attempt began.
  *
  * <ol>
- *   <li>Ask all members for their positions, and hear their notices that far.
- *   <li>Note the keys that are dirty then.
- *   <li>A member counts once each of those keys has been settled for it. The mark stands when all members count; after a short wait
- *       for slow ones, when those that count cover every key.
+ *   <li>Ask all members for their journal positions, and receive their notices up to there.
+ *   <li>Note the keys that are dirty at that point.
+ *   <li>A member counts once each of those keys has been settled for it. The mark succeeds when all members count or,
+ *       after a short wait for slow members, when the counting members cover every key.
  * </ol>
  */
 final class Mark {
-    /** An id with all members survives the restart of one, so slow members are worth a wait. */
+    /**
+     * How long to wait for slow members. That pays, because an id that includes all members survives the restart of one
+     * of them.
+     */
     private static final long PATIENCE_MILLIS = 800;
-    /** Marks renew the subscriptions, so one that is stuck has to give way to the next. */
+    /** The maximum duration of a mark. Marks renew the subscriptions, so a stuck mark must give way to the next. */
     private static final long LIMIT_MILLIS = 10_000;
 
     private final View view;
@@ -45,22 +48,22 @@ final class Mark {
     private final Set<String> silent = new LinkedHashSet<>();
     /** The members that may still count. */
     private final Map<String, Renewal> answered = new TreeMap<>();
-    /** For each of them, the noted keys that are not settled yet. */
+    /** For each member that may still count, the noted keys that are not settled yet. */
     private final Map<String, Set<String>> owed = new HashMap<>();
 
     private Scheduler.Cancellable alarm = () -> {};
     private Throwable lastFailure;
     private boolean isPatient = true;
-    /** When the dirty keys were noted, see {@link View#step}; 0 before. */
+    /** The {@link View#step} at which the dirty keys were noted; 0 until then. */
     private long noted;
 
     /**
-     * A mark that stands.
+     * The result of a successful mark.
      *
-     * @param began see {@link View#step}
-     * @param holding the members that count, each with the keys that it answers reads of
-     * @param beganMillis the view has read all keys whose values ended until then
-     * @param changes the view's last change when the mark stood
+     * @param began the {@link View#step} at which the mark began
+     * @param holding the counting members, each with the key ranges that it serves
+     * @param beganMillis the view has read all keys whose values had expired by this time
+     * @param changes the position of the view's last change when the mark succeeded
      */
     record Result(
             long began,
@@ -79,7 +82,10 @@ final class Mark {
         this.beganMillis = context.clock().wallMillis();
     }
 
-    /** Fails with READ_QUORUM_UNAVAILABLE when too few members can be heard, and with OVERLOADED when the reads take too long. */
+    /**
+     * Runs the mark. Fails with READ_QUORUM_UNAVAILABLE if too few members respond, and with OVERLOADED if the reads
+     * take too long.
+     */
     Future<Result> start() {
         alarm = context.scheduler().after(PATIENCE_MILLIS, () -> {
             isPatient = false;
@@ -102,7 +108,10 @@ final class Mark {
         return result.future().onComplete(ended -> alarm.cancel());
     }
 
-    /** A follower that has fled from a frozen member must not wait for that same member here. */
+    /**
+     * Stops waiting for suspected members while followers are arriving. A client that failed over from a frozen member
+     * must not wait for that same member here.
+     */
     private void checkSilentLater() {
         context.scheduler().after(context.settings().busy().silenceMillis() / 2, () -> {
             if (result.future().isComplete() || !isPatient || silent.isEmpty()) {
@@ -122,12 +131,12 @@ final class Mark {
         result.tryFail(new KvorumException(FailureCode.NOT_READY, "The cluster's membership has changed"));
     }
 
-    /** Whether it still waits for members' answers, notices or sweeps. */
+    /** Whether the mark is still waiting for members' responses, notices or sweeps. */
     boolean isListening() {
         return noted == 0;
     }
 
-    /** The view has lost track of this member. */
+    /** Drops a member that the view has lost track of. */
     void forget(String node) {
         if (answered.remove(node) != null) {
             advance();
@@ -135,19 +144,19 @@ final class Mark {
     }
 
     /**
-     * The view has all that this replica held of the key at some time.
+     * Notes that the view contains everything that a replica held of the key at some time.
      *
-     * @param since that time was not before this step, see {@link View#step}
+     * @param since a {@link View#step} that is no later than that time
      */
     void settled(String key, String node, long since) {
         Set<String> keys = owed.get(node);
         if (keys != null && since > noted && keys.remove(key) && keys.isEmpty()) {
-            // Not at once, for the key is in the middle of a step.
+            // Deferred, because the dirty key is in the middle of an update.
             context.scheduler().soon(this::advance);
         }
     }
 
-    /** Goes on as far as what has been heard allows. */
+    /** Proceeds as far as the responses so far allow. */
     void advance() {
         if (result.future().isComplete()) {
             return;

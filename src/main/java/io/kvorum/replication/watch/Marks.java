@@ -6,10 +6,13 @@ import io.kvorum.request.WatchEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
-/** Runs the marks of one view, one at a time, and keeps the result of the last one. */
+/** Runs the marks of one view, one at a time, and keeps the latest result. */
 final class Marks {
     private static final long RETRY_MILLIS = 400;
-    /** Another node may hear more members, so after so many failures in a row the followers are sent there. */
+    /**
+     * After this many consecutive failures the streams end, so that clients try another node, which may reach more
+     * members.
+     */
     private static final int FAILURES_UNTIL_END = 3;
 
     private final View view;
@@ -17,11 +20,11 @@ final class Marks {
     private Mark running;
     private boolean isScheduled;
     private boolean isWanted;
-    /** Completes after the next mark that all followers are told of; null while none is wanted. */
+    /** Completes after the next mark that is announced to all followers; null while no such mark is requested. */
     private Promise<Void> wantedForAll;
 
     private Mark.Result last;
-    /** When the last mark for all followers began, see {@link View#step}. */
+    /** The {@link View#step} at which the last mark for all followers began. */
     private long lastForAll;
 
     private KvorumException failure;
@@ -35,42 +38,43 @@ final class Marks {
         this.context = context;
     }
 
-    /** The mark under way; null without one. */
+    /** The running mark; null if there is none. */
     Mark running() {
         return running;
     }
 
-    /** Why the last mark failed; null when it stood. */
+    /** Why the last mark failed; null if it succeeded. */
     KvorumException failure() {
         return failure;
     }
 
-    /** The last mark that began, if it has stood; else null. */
+    /** The result of the most recently started mark, if it has succeeded; otherwise null. */
     Mark.Result standing() {
         return running == null ? last : null;
     }
 
-    /** The last mark, if it stood and is recent enough to call a follower current; else null. */
+    /** The result of the last mark, if it succeeded recently enough to call a follower current; otherwise null. */
     Mark.Result fresh() {
         return last != null && context.clock().nanoTime() - last.stoodNanos() < Follower.SILENCE_NANOS ? last : null;
     }
 
     /**
-     * Whether a follower is to be told of the last mark. The marks of new followers are not told to the others, or ten thousand that
-     * connect would cost a hundred million events.
+     * Whether the last mark should be announced to a follower. Marks made for new followers are not announced to the
+     * others, or ten thousand connecting clients would cost a hundred million events.
      *
-     * @param syncedWith when the mark began that the follower was last told of; 0 when it waits for one
+     * @param syncedWith the step at which the follower's last announced mark began; 0 if the follower is waiting for
+     *     one
      */
     boolean isNewsFor(long syncedWith) {
         return syncedWith < Math.max(1, lastForAll);
     }
 
-    /** The id of the last mark, the same object until the view changes. */
+    /** The id of the last mark. The same object is returned until the view changes. */
     WatchId id() {
         if (id == null || idAtChange != view.keys().changes()) {
             idAtChange = view.keys().changes();
-            // The view may still show a value that had ended when the mark began: the clock was set back,
-            // or the round that ends a reserved key goes by a slower clock.
+            // The view may still show a value that had expired when the mark began: the clock was set back, or the
+            // Paxos round that expires a reserved key uses a slower clock.
             long endsMillis = Math.min(last.beganMillis(), view.firstEndMillis() - 1);
             id = new WatchId(last.positions(), endsMillis, context.clock().wallMillis());
             synced = new WatchEvent.Synced(id.encode(view.filter()));
@@ -78,19 +82,19 @@ final class Marks {
         return id;
     }
 
-    /** The event with that id. */
+    /** The {@code synced} event with the id of the last mark. */
     WatchEvent.Synced synced() {
         id();
         return synced;
     }
 
-    /** Has a mark begin after now, for followers that have just come. */
+    /** Requests a mark that begins after this call, for followers that have just arrived. */
     void request() {
         isWanted = true;
         beginAfter(0);
     }
 
-    /** The same for all followers; completes when the mark stands. */
+    /** Requests a mark that is announced to all followers, and completes when that mark succeeds. */
     Future<Void> requestForAll() {
         if (wantedForAll == null) {
             wantedForAll = Promise.promise();
@@ -100,7 +104,7 @@ final class Marks {
         return stood;
     }
 
-    /** Gives up the mark under way, for the ring has changed or the view is closed. */
+    /** Cancels the running mark, because the ring has changed or the view has closed. */
     void cancel() {
         if (running != null) {
             running.cancel();

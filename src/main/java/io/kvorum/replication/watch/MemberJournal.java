@@ -36,21 +36,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A member's side of watches: answers {@link JournalMessages} from its store and journal. Used on the storage loop. */
+/**
+ * A member's side of watches, which responds to {@link JournalMessages} from the local store and journal. Used on the
+ * storage loop.
+ */
 public final class MemberJournal {
     private static final long EXPIRY_MILLIS = 15_000;
     private static final int PAGE_KEYS = 2_048;
     private static final int PAGE_BYTES = 1 << 20;
-    /** A follower that has missed more gets all keys. */
+    /** The maximum number of replayed keys. A follower that has missed more gets all keys. */
     private static final int MAX_REPLAYED = 10_000;
-    /** Notices leave it to the asker's clock what has ended. */
+    /** A time before every expiry. Notices use it, so that the caller's clock decides what has expired. */
     private static final long BEFORE_ALL_ENDS = 0;
 
     private final StorageEngine engine;
     private final StoragePorts ports;
-    /** The polls that wait for a change, by the asker. */
+    /** The polls that are waiting for a change, by calling node. */
     private final Map<String, Promise<Void>> waiting = new HashMap<>();
-    /** Null until the first question. */
+    /** Null until the first request. */
     private Journal journal;
 
     private long name;
@@ -63,10 +66,11 @@ public final class MemberJournal {
     }
 
     /**
-     * Answers, without {@link Reply#held}.
+     * Responds to a request, leaving {@link Reply#held} unset.
      *
-     * @param ofGeneration see {@link io.kvorum.replication.transfer.ReadGate.Held}; a later one begins a new journal
-     * @param maxBytes of heap for a new journal
+     * @param ofGeneration see {@link io.kvorum.replication.transfer.ReadGate.Held}. A later generation starts a new
+     *     journal
+     * @param maxBytes the heap limit for a new journal
      */
     public Future<Reply> answer(Request request, long ofGeneration, long maxBytes) {
         if (journal == null || ofGeneration > generation) {
@@ -115,7 +119,7 @@ public final class MemberJournal {
         return new Subscribed(journal.position(), journal.lastChangeFor(request.node()), renewed);
     }
 
-    /** Completes when the poll has something to bring, or has waited for long enough. */
+    /** Completes when there is a change for the poll, or its wait has elapsed. */
     private Future<Void> changed(Poll poll) {
         if (poll.journal() != name || journal.lastChangeFor(poll.node()) > poll.after()) {
             return Future.succeededFuture();
@@ -130,7 +134,10 @@ public final class MemberJournal {
         return woken.future().onComplete(done -> alarm.cancel());
     }
 
-    /** Not at once: the store is in the middle of a change, and the rest of its group commit can go along. */
+    /**
+     * Wakes a node's poll soon rather than immediately: the store is in the middle of a change, and the rest of its
+     * group commit can go along.
+     */
     private void wake(String node) {
         Promise<Void> woken = waiting.remove(node);
         if (woken != null) {
@@ -146,7 +153,7 @@ public final class MemberJournal {
         for (String key : page.keys()) {
             StoredRecord held = digestedBytes < PAGE_BYTES ? engine.find(key) : null;
             RecordDigest digest = null;
-            // Copies of a reserved record are no votes, so only a linearizable read may show one.
+            // Copies of a reserved record are not Paxos votes, so only a linearizable read may show such a record.
             if (held != null && held.length() <= Record.SMALL_BYTES && !held.isReserved()) {
                 digestedBytes += held.length();
                 digest = held.digest();
@@ -180,7 +187,7 @@ public final class MemberJournal {
             return Future.succeededFuture(Replayed.GAP);
         }
         Set<String> keys = new TreeSet<>();
-        // The journal is read last, because a value that is removed during the search shows only there.
+        // The journal is read last, because a value that is removed during the scan appears only there.
         return findExpired(request, keys).map(found -> {
             Optional<List<String>> changed = changedSince(request);
             changed.ifPresent(keys::addAll);

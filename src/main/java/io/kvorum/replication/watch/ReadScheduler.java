@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Begins the reads of dirty keys, a bounded number at a time. Views take turns, so the first reads of a large prefix hold up no other
- * view's events.
+ * Starts the reads of dirty keys, a bounded number at a time. Views are served round-robin, so the initial reads of a
+ * large prefix do not delay the events of other views.
  */
 final class ReadScheduler {
     private static final int MAX_RUNNING = 128;
@@ -23,24 +23,27 @@ final class ReadScheduler {
         this.scheduler = scheduler;
     }
 
-    /** Lets the key begin its read in its view's turn. */
+    /** Queues the key's read for its view's turn. */
     void add(View view, DirtyKey key) {
         waiting.computeIfAbsent(view, first -> new ArrayDeque<>()).add(key);
         beginSoon();
     }
 
-    /** Drops the reads that a closed view still waits for. */
+    /** Drops the queued reads of a closed view. */
     void forget(View view) {
         waiting.remove(view);
     }
 
-    /** A read that {@link DirtyKey#begin} began has ended. */
+    /** Notes that a read started by {@link DirtyKey#begin} has ended. */
     void ended() {
         running--;
         beginSoon();
     }
 
-    /** Not at once: the other members' notices of the same write mostly arrive in this turn of the loop. */
+    /**
+     * Starts reads soon rather than immediately, because the other members' notices of the same write usually arrive in
+     * this turn of the event loop.
+     */
     private void beginSoon() {
         if (!scheduled && running < MAX_RUNNING && !waiting.isEmpty()) {
             scheduled = true;
@@ -49,7 +52,7 @@ final class ReadScheduler {
     }
 
     private void begin() {
-        // Reads that end at once must not keep this turn of the loop going.
+        // The count is fixed up front, so that reads that end immediately cannot prolong this turn of the event loop.
         for (int room = MAX_RUNNING - running; room > 0 && !waiting.isEmpty(); room--) {
             running++;
             if (!next().begin()) {

@@ -14,20 +14,23 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the keys that a follower has missed between its id and a mark. The journals are asked after the mark: what changes between the
- * two is then named twice, instead of not at all.
+ * Finds the keys that a follower has missed between its id and a mark. The journals are queried after the mark, so that
+ * a change between the mark and the query is reported twice rather than not at all.
  */
 final class Resumption {
     private Resumption() {}
 
     /**
-     * A key that is to be sent again.
+     * A key that must be sent again.
      *
-     * @param expired whether it was found without a value because that had ended
+     * @param expired whether the key was found without a value because its value had expired
      */
     record Missed(String key, boolean expired) {}
 
-    /** Yields nothing when the journals that reach back to the id do not cover every key. Never fails. */
+    /**
+     * Yields the missed keys, or an empty result if the journals that reach back to the id do not cover every key.
+     * Never fails.
+     */
     static Future<Optional<List<Missed>>> find(View view, WatchContext context, WatchId id, Mark.Result mark) {
         Replay request = new Replay(
                 view.filter(), id.positions(), id.endsMillis(), context.clock().latestMillis());
@@ -49,7 +52,10 @@ final class Resumption {
                         : Future.succeededFuture(Optional.empty()));
     }
 
-    /** A key may be missing from the view because the delete is on one replica alone. Only a read makes that last. */
+    /**
+     * Rereads the keys that have no value in the view. Such a key's delete may be on a single replica, and only a read
+     * makes it permanent.
+     */
     private static Future<List<Missed>> checked(View view, Set<String> keys) {
         List<Future<Missed>> missed = new ArrayList<>();
         for (String key : keys) {

@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What one view knows of one member. Notices tell only what changes, so whenever some may have been missed, the member's keys are listed
- * and compared with the view: a sweep.
+ * What one view knows of one member. Notices report only changes, so whenever some may have been missed, the member's
+ * keys are listed and compared with the view. That comparison is called a sweep.
  */
 final class Subscription {
     private static final long RETRY_MILLIS = 200;
@@ -29,11 +29,11 @@ final class Subscription {
     private long sweptFrom;
 
     private KeyRanges held = KeyRanges.ALL;
-    /** Counts the sweeps, so that the pages of one that was given up are dropped. */
+    /** Numbers the sweeps, so that the pages of an abandoned sweep are dropped. */
     private int sweep;
 
     private enum State {
-        /** Nothing is known of the member, and nothing is dirty for it. */
+        /** Nothing is known of the member, and no key is dirty for it. */
         NONE,
         SWEEPING,
         SWEPT
@@ -58,37 +58,37 @@ final class Subscription {
         return state != State.NONE;
     }
 
-    /** Whether notices of this journal continue what the view knows of the member. */
+    /** Whether notices from the given journal continue what the view knows of the member. */
     boolean follows(long ofJournal) {
         return isActive() && journal == ofJournal;
     }
 
-    /** Whether notices still arrive. If not, the member may have lost what it announced. */
+    /** Whether notices are still arriving. If not, the member may have lost what it announced. */
     boolean isHearing() {
         return feed.isHearing(journal);
     }
 
-    /** Whether the member's state at this renewal has reached the view, by sweep or by notices. */
+    /** Whether the member's state as of the given renewal has reached the view, by a sweep or by notices. */
     boolean hasHeard(Renewal renewal) {
         return state == State.SWEPT && continues(renewal) && feed.hasHeard(journal, renewal.lastChange());
     }
 
-    /** Whether the subscription of this renewal is still the present one. */
+    /** Whether the renewal belongs to the current, uninterrupted subscription. */
     boolean continues(Renewal renewal) {
         return follows(renewal.journal()) && since == renewal.subscription().since();
     }
 
-    /** The keys that the member answers reads of, as far as it is their replica. */
+    /** The key ranges in which the member serves reads of the keys that it replicates. */
     KeyRanges holding() {
         return held;
     }
 
-    /** Whether the member, a replica of the key, answers reads of it. */
+    /** Whether the member, which must be a replica of the key, serves reads of it. */
     boolean holds(String key) {
         return isActive() && (held.equals(KeyRanges.ALL) || held.contains(key));
     }
 
-    /** Renews the subscription, and begins a sweep if it had a break. */
+    /** Renews the subscription, and starts a sweep if it was interrupted. */
     Future<Renewal> renew() {
         return feed.subscribe(view.filter()).onSuccess(renewal -> {
             if (view.subscription(node) == this) {
@@ -115,7 +115,9 @@ final class Subscription {
         }
     }
 
-    /** The member has dropped notices up to this position. Those from before the sweep do not matter. */
+    /**
+     * Handles notices that the member dropped up to the given position. Notices from before the sweep do not matter.
+     */
     void missed(long ofJournal, long upTo) {
         if (follows(ofJournal) && sweptFrom < upTo) {
             reset();
@@ -123,7 +125,7 @@ final class Subscription {
         }
     }
 
-    /** Forgets what is known of the member; the next renewal begins a sweep. */
+    /** Discards what is known of the member, so that the next renewal starts a sweep. */
     void reset() {
         boolean wasActive = isActive();
         state = State.NONE;
@@ -137,7 +139,7 @@ final class Subscription {
         if (ofSweep != sweep || state != State.SWEEPING) {
             return;
         }
-        // By this node's clock: a value that has ended only for the member would stay out of the view.
+        // Use this node's clock, or a value that has expired only by the member's clock would be missing from the view.
         Sweep request = new Sweep(view.filter().prefix(), after, context.clock().wallMillis());
         feed.list(request)
                 .onComplete(

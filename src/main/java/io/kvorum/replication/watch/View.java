@@ -15,11 +15,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What this node knows of the keys of one filter, shared by all their followers. Only reads change it. */
+/**
+ * This node's copy of the state of the keys that match one filter, shared by all followers of that filter. Only reads
+ * change a view.
+ */
 final class View {
-    /** An estimate of the heap that a view takes without keys. */
+    /** The estimated heap usage of a view without keys. */
     private static final int BYTES = 2_000;
-    /** The clock of the round that ends a reserved key may be behind this node's. */
+    /**
+     * The delay before an overdue expiry is read again. The Paxos round that expires a reserved key may use a clock
+     * that is behind this node's.
+     */
     private static final long END_RETRY_MILLIS = 20;
 
     private static final long LONGEST_ALARM_MILLIS = 60_000;
@@ -37,7 +43,11 @@ final class View {
     private long steps;
     private boolean isOpen = true;
 
-    /** @param closed told when the view has closed itself */
+    /**
+     * Creates an empty view.
+     *
+     * @param closed called when the view has closed
+     */
     View(KeyFilter filter, WatchContext context, Map<String, JournalFeed> feeds, Consumer<View> closed) {
         this.filter = filter;
         this.context = context;
@@ -69,12 +79,12 @@ final class View {
         return isOpen;
     }
 
-    /** A logical clock, which orders notices, reads, marks and the arrival of followers. */
+    /** Advances and returns a logical clock that orders notices, reads, marks and the arrival of followers. */
     long step() {
         return ++steps;
     }
 
-    /** Null for a node that is no member, and once the view is closed. */
+    /** The subscription at a member. Null for a node that is not a member, and once the view is closed. */
     Subscription subscription(String node) {
         return subscriptions.get(node);
     }
@@ -87,11 +97,13 @@ final class View {
     }
 
     /**
-     * Whose notices can take the place of their answers to a read of the key, and how many must agree: W, so that every later read finds
-     * the record, and Q, so that it is not older than what a follower was shown before the last mark. A member that did not count for that
-     * mark may have older notices under way. A running mark needs the answers of replicas that announce nothing.
+     * The replicas whose notices can replace their responses to a read of the key, and how many of them must agree. It
+     * takes W, so that every later read finds the record, and Q = max(R, N - W + 1), so that the record is no older
+     * than what a follower was shown before the last mark. A member that did not count for that mark is excluded,
+     * because it may have older notices in transit. There is no quorum while a mark is running, because the mark needs
+     * responses from replicas that announce nothing.
      *
-     * @return null when this node is not one of them, or they are too few
+     * @return null if this node is not one of those replicas, or there are too few of them
      */
     Quorum noticeQuorum(String key) {
         Layout layout = context.cluster().layout();
@@ -111,13 +123,13 @@ final class View {
                 : null;
     }
 
-    /** Whether a member that did not count for this mark may count for the next one. */
+    /** Whether a member that did not count for the given mark may count for the next mark. */
     boolean hearsMoreThan(Mark.Result mark) {
         return subscriptions.values().stream()
                 .anyMatch(member -> member.isActive() && !mark.holding().containsKey(member.node()));
     }
 
-    /** Notices may have been ignored that matter under the new ring, so all members are swept again. */
+    /** Sweeps all members again, because notices that were ignored under the old ring may matter under the new ring. */
     void membersChanged(Map<String, JournalFeed> feeds) {
         marks.cancel();
         subscriptions.values().forEach(Subscription::reset);
@@ -126,14 +138,14 @@ final class View {
         mark();
     }
 
-    /** Has a mark made for all followers, if there are any. */
+    /** Requests a mark for all followers, if there are any. */
     void mark() {
         if (!followers.isEmpty()) {
             marks.requestForAll();
         }
     }
 
-    /** A member's sweep has ended. */
+    /** Notes that a member's sweep has ended. */
     void swept() {
         if (marks.running() != null && marks.running().isListening()) {
             marks.running().advance();
@@ -142,7 +154,7 @@ final class View {
         }
     }
 
-    /** Nothing is known of this member any more. */
+    /** Discards what is known of a member. */
     void forget(String node) {
         dirtyKeys().forEach(key -> key.forget(node));
         if (marks.running() != null) {
@@ -150,7 +162,7 @@ final class View {
         }
     }
 
-    /** Takes a member's notice. */
+    /** Processes a member's notice. */
     void hear(String node, Notice notice, long position) {
         String key = notice.key();
         boolean isNews = dirty.containsKey(key) || notice.fingerprint() != keys.fingerprint(key);
@@ -167,33 +179,33 @@ final class View {
         return dirty.computeIfAbsent(key, first -> new DirtyKey(this, keys.reserve(key), context));
     }
 
-    /** The key needs no more reads. */
+    /** Removes a key that needs no more reads from the dirty keys. */
     void cleaned(DirtyKey key) {
         if (isOpen && dirty.remove(key.held().key, key)) {
             keys.release(key.held());
         }
     }
 
-    /** See {@link Mark#settled}. */
+    /** Passes a settled key to the running mark; see {@link Mark#settled}. */
     void settled(String key, String node, long since) {
         if (marks.running() != null) {
             marks.running().settled(key, node, since);
         }
     }
 
-    /** See {@link DirtyKey#demand}. */
+    /** Requests a read of the key; see {@link DirtyKey#demand}. */
     Future<Boolean> read(String key) {
         return dirty(key).demand();
     }
 
-    /** Has the key's values cached, by a read that is under way or a new one. */
+    /** Ensures that the key's values get cached, by a running read or a new one. */
     void readValues(ViewKey key) {
         if (!dirty(key.key).isBeingRead()) {
             read(key.key);
         }
     }
 
-    /** Takes the result of a read. */
+    /** Applies the result of a read. */
     void show(ViewKey key, Versioned shown, boolean expired) {
         if (keys.update(key, shown, expired, followers.wantValues())) {
             followers.wake();
@@ -201,12 +213,12 @@ final class View {
         setEndAlarm(END_RETRY_MILLIS);
     }
 
-    /** Has the keys read whose values have ended: ending writes nothing, so no member announces it. */
+    /** Requests reads of the keys whose values have expired. Expiry writes nothing, so no member announces it. */
     void readExpired() {
         keys.takeExpired(context.clock().wallMillis()).forEach(this::read);
     }
 
-    /** When the first value ends that the view shows. */
+    /** The earliest expiry of any value that the view shows. */
     long firstEndMillis() {
         return dirty.values().stream()
                 .mapToLong(key -> key.held().expiresMillis)
@@ -228,12 +240,15 @@ final class View {
         }
     }
 
-    /** Drops the keys without a value that all followers have heard of; with {@code all}, the others too. */
+    /**
+     * Drops the keys without a value that all followers have been told about. With {@code all}, drops every key without
+     * a value.
+     */
     void dropGone(boolean all) {
         keys.dropGone(all ? Long.MAX_VALUE : followers.needGoneAfter(), dirty.keySet());
     }
 
-    /** Ends all streams with this event, and gives back the memory. */
+    /** Ends all streams with the given event, and releases the view's memory. */
     void close(WatchEvent last) {
         if (!isOpen) {
             return;

@@ -4,21 +4,24 @@ import io.kvorum.request.WatchEvent.Put;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.version.Expiry;
 
-/** What a view holds of one key. Only {@link ViewKeys} changes it. */
+/** A view's state of one key. Only {@link ViewKeys} changes it. */
 final class ViewKey {
     final String key;
     long fingerprint = Fingerprint.NO_VALUE;
-    /** Its place in the view's order of changes; 0 while it never had a value. */
+    /** The key's position in the view's order of changes; 0 if it has never had a value. */
     long changedAt;
-    /** When a read last showed more than this node's own record held, see {@link View#step}; 0 once the record has caught up. */
+    /**
+     * The {@link View#step} at which a read last showed more than this node's own record held; 0 once that record has
+     * caught up.
+     */
     long aheadAt;
-    /** When its first value ends. */
+    /** The earliest expiry of the key's values. */
     long expiresMillis = Expiry.NEVER_MILLIS;
-    /** Whether it has no value because the last one ended. */
+    /** Whether the key has no value because its last value expired. */
     boolean expired;
     /** The event without values; null while the key has no value. */
     Put put;
-    /** The event with values; null while these are not cached. */
+    /** The event with values; null while the values are not cached. */
     Put putWithValues;
 
     ViewKey(String key) {

@@ -18,11 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The keys of a view: by name, in the order of their last change, and in the order in which their values end. A key that lost its value
- * stays for the followers that have yet to hear of that, while there is room.
+ * The keys of a view, indexed by name, by their last change, and by expiry. A key that lost its value stays, memory
+ * permitting, for the followers that have yet to be told.
  */
 final class ViewKeys {
-    /** Estimates of the heap beside the text of the key, and beside the bytes of the values. */
+    /**
+     * The estimated heap overhead of a key, in addition to its text. The next constant is the overhead of cached
+     * values.
+     */
     private static final int KEY_BYTES = 400;
 
     private static final int VALUES_BYTES = 500;
@@ -32,26 +35,29 @@ final class ViewKeys {
     private final TreeMap<Long, ViewKey> byChange = new TreeMap<>();
     private final TreeSet<ViewKey> byEnd = new TreeSet<>(
             Comparator.comparingLong((ViewKey key) -> key.expiresMillis).thenComparing(key -> key.key));
-    /** Both oldest first. */
+    /** The keys that lost their value. This set and {@link #cached} are both ordered oldest first. */
     private final Set<ViewKey> gone = new LinkedHashSet<>();
 
     private final Set<ViewKey> cached = new LinkedHashSet<>();
     private long changes;
     private long floor;
     private long bytes;
-    /** The latest {@link ViewKey#aheadAt} of the keys that were released. Any new key may be one of them. */
+    /** The latest {@link ViewKey#aheadAt} of all released keys. Any new key may be one of those keys. */
     private long releasedAheadAt;
 
     ViewKeys(WatchMemory memory) {
         this.memory = memory;
     }
 
-    /** The place of the last change in the order of changes. */
+    /** The position of the last change in the order of changes. */
     long changes() {
         return changes;
     }
 
-    /** The place of the last key that was dropped after it had lost its value. A follower before that has missed a delete. */
+    /**
+     * The position of the last key that was dropped after losing its value. A follower at an earlier position has
+     * missed a delete.
+     */
     long floor() {
         return floor;
     }
@@ -64,7 +70,7 @@ final class ViewKeys {
         return bytes;
     }
 
-    /** Null when the view holds nothing of the key. */
+    /** The view's state of the key; null if it has none. */
     ViewKey get(String key) {
         return byName.get(key);
     }
@@ -74,23 +80,25 @@ final class ViewKeys {
         return held == null ? Fingerprint.NO_VALUE : held.fingerprint;
     }
 
-    /** The keys behind one and up to another; null stands for no bound. */
+    /** The keys after {@code after}, up to and including {@code upTo}. Null means unbounded. */
     List<String> between(String after, String upTo) {
         NavigableMap<String, ViewKey> behind = after == null ? byName : byName.tailMap(after, false);
         return List.copyOf((upTo == null ? behind : behind.headMap(upTo, true)).keySet());
     }
 
-    /** The keys that changed behind this place, in that order; valid until the next change. */
+    /** The keys that changed after the given position, in order of change. Valid until the next change. */
     Collection<ViewKey> changedAfter(long position) {
         return byChange.tailMap(position, false).values();
     }
 
-    /** When the first value ends, but for those that {@link #takeExpired} has taken. */
+    /** The earliest expiry, ignoring the keys that {@link #takeExpired} has taken. */
     long firstEndMillis() {
         return byEnd.isEmpty() ? Expiry.NEVER_MILLIS : byEnd.first().expiresMillis;
     }
 
-    /** Takes the keys out of the order of ends that have a value that has ended; {@link #update} puts them back. */
+    /**
+     * Removes the keys with an expired value from the expiry index, and returns them. {@link #update} puts them back.
+     */
     List<String> takeExpired(long nowMillis) {
         List<ViewKey> ended =
                 byEnd.stream().takeWhile(key -> key.expiresMillis <= nowMillis).toList();
@@ -98,7 +106,7 @@ final class ViewKeys {
         return ended.stream().map(key -> key.key).toList();
     }
 
-    /** Makes room for a key that is about to be read. */
+    /** Returns the entry of a key that is about to be read, creating it if necessary. */
     ViewKey reserve(String key) {
         ViewKey held = byName.get(key);
         if (held == null) {
@@ -110,7 +118,7 @@ final class ViewKeys {
         return held;
     }
 
-    /** Gives that room back, unless followers need the key. */
+    /** Removes an entry that {@link #reserve} created, unless followers need the key. */
     void release(ViewKey key) {
         if (key.changedAt == 0) {
             byName.remove(key.key);
@@ -119,17 +127,17 @@ final class ViewKeys {
         }
     }
 
-    /** See {@link ViewKey#aheadAt}. */
+    /** Sets {@link ViewKey#aheadAt}. */
     void setAheadAt(ViewKey key, long step) {
         key.aheadAt = step;
     }
 
     /**
-     * Takes what a read has shown.
+     * Applies the result of a read.
      *
-     * @param expired whether a value is missing because it ended
-     * @param keepValues whether a follower wants them
-     * @return whether followers can now be sent something that they could not before
+     * @param expired whether a value is missing because it expired
+     * @param keepValues whether some follower wants the values
+     * @return whether followers can now be sent something new
      */
     boolean update(ViewKey key, Versioned shown, boolean expired, boolean keepValues) {
         long fingerprint = Fingerprint.of(shown);
@@ -172,7 +180,7 @@ final class ViewKeys {
         }
     }
 
-    /** Drops cached values, oldest first, while the node's views take too much. */
+    /** Drops cached values, oldest first, while the node's views exceed their memory limit. */
     void evictValues() {
         while (memory.isExceeded() && !cached.isEmpty()) {
             uncache(cached.iterator().next());
@@ -187,9 +195,9 @@ final class ViewKeys {
     }
 
     /**
-     * Drops the keys without a value whose change lies at this place or before.
+     * Drops the keys without a value whose last change is at or before the given position.
      *
-     * @param inUse keys that are being read; they keep their room until {@link #release}
+     * @param inUse keys that are being read. They keep their entries until {@link #release}
      */
     void dropGone(long upTo, Set<String> inUse) {
         while (!gone.isEmpty() && gone.iterator().next().changedAt <= upTo) {
@@ -204,7 +212,7 @@ final class ViewKeys {
         }
     }
 
-    /** Gives back all memory; the view is closed. */
+    /** Releases all memory when the view closes. */
     void close() {
         count(-bytes);
     }

@@ -2,7 +2,10 @@ package io.kvorum.replication.watch;
 
 import io.kvorum.port.Clock;
 
-/** The node's clock as its views have seen it. What they took for ended stays out of them when the clock is set back. */
+/**
+ * The node's clock, together with the latest time that the views have read from it. Values that the views treated as
+ * expired stay out of them if the clock is set back.
+ */
 final class WatchClock implements Clock {
     private final Clock clock;
     private long latestMillis;
@@ -23,7 +26,7 @@ final class WatchClock implements Clock {
         return clock.nanoTime();
     }
 
-    /** No view lacks a value because it ended later than this. */
+    /** The latest time ever read. No view lacks a value because of an expiry after this time. */
     long latestMillis() {
         return Math.max(wallMillis(), latestMillis);
     }

@@ -7,7 +7,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.ring.KeyRanges;
 import java.util.Map;
 
-/** What all views of one node have in common. */
+/** The settings and services that all views of one node share. */
 record WatchContext(
         ReplicationSettings settings,
         WatchPorts cluster,
@@ -16,9 +16,9 @@ record WatchContext(
         ReadScheduler reads,
         WatchMemory memory) {
     /**
-     * Whether every acknowledged write is on one of these members.
+     * Whether every acknowledged write is on at least one of the given members.
      *
-     * @param holding each member with the keys that it answers reads of
+     * @param holding the members, each with the key ranges that it serves
      */
     boolean covers(Layout layout, Map<String, KeyRanges> holding) {
         return layout.isCoveredBy(holding, QuorumSpec::monotonicR);

@@ -12,15 +12,16 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * What a follower resumes with, on any node. As text it is Base64 for URLs of: a version, the two times, a journal's name and position
- * for each member, and a checksum over all this and the filter. Numbers have 48 bits.
+ * The event id with which a follower resumes, on any node. Its text form is the URL-safe Base64 encoding of a version,
+ * the two times, a journal name and position for each member, and a checksum over all of this and the filter. Numbers
+ * have 48 bits.
  *
- * @param positions the follower has all changes up to these; empty while it is being sent all keys
- * @param endsMillis the follower has heard of all values that ended until then
- * @param clockMillis no value that the follower was told to have ended ends later
+ * @param positions the follower has all changes up to these positions; empty while it is being sent all keys
+ * @param endsMillis the follower has been told of all values that expired by this time
+ * @param clockMillis no value that was reported to the follower as expired has an expiry after this time
  */
 public record WatchId(List<Position> positions, long endsMillis, long clockMillis) {
-    /** The bits that the name of a journal may have. */
+    /** The bits that a journal's name may use. */
     public static final long NUMBER_MASK = (1L << 48) - 1;
 
     private static final byte VERSION = 1;
@@ -45,9 +46,9 @@ public record WatchId(List<Position> positions, long endsMillis, long clockMilli
     }
 
     /**
-     * Reads what a follower was sent.
+     * Parses an id that was sent to a follower.
      *
-     * @throws KvorumException INVALID_REQUEST when the text is no id of a watch of these keys
+     * @throws KvorumException INVALID_REQUEST if the text is not an id of a watch with this filter
      */
     public static WatchId decode(String text, KeyFilter filter) {
         byte[] decoded;

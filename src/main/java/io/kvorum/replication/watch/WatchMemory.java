@@ -5,20 +5,24 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.journal.KeyFilter;
 import java.util.Map;
 
-/** Counts the heap that all views of a node take, by estimate. */
+/** Tracks the estimated heap usage of all views of a node. */
 final class WatchMemory {
     private final long maxBytes;
     private final Runnable exceeded;
     private volatile long bytes;
 
-    /** @param exceeded told after each step that leaves the count above the limit */
+    /**
+     * Creates a count of zero.
+     *
+     * @param exceeded called after each increase that leaves the count above the limit
+     */
     WatchMemory(long maxBytes, Runnable exceeded) {
         this.maxBytes = maxBytes;
         this.exceeded = exceeded;
     }
 
-    /** Counts so many bytes more; fewer when negative. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer; volatile for scrapes of the metrics
+    /** Adds to the count; a negative number subtracts. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer; volatile for metrics scrapes
     void add(long more) {
         bytes += more;
         if (more > 0 && isExceeded()) {
@@ -26,7 +30,7 @@ final class WatchMemory {
         }
     }
 
-    /** Callable from any thread. */
+    /** The current estimate. Callable from any thread. */
     long bytes() {
         return bytes;
     }
@@ -35,7 +39,7 @@ final class WatchMemory {
         return bytes > maxBytes;
     }
 
-    /** What the followers of a view hear that has to go. */
+    /** The failure for the followers of a view that is closed for lack of memory. */
     KvorumException refusal(KeyFilter filter, int keys) {
         return new KvorumException(
                 FailureCode.PREFIX_TOO_LARGE,

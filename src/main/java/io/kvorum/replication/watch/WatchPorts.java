@@ -8,23 +8,26 @@ import io.kvorum.replication.watch.JournalMessages.Request;
 import io.kvorum.request.ReadAnswer;
 import io.vertx.core.Future;
 
-/** The cluster as watches see it. Nothing here throws, and every Future completes. */
+/** The ports through which watches reach the cluster. No method throws, and every future completes. */
 public interface WatchPorts {
-    /** The layout in force. */
+    /** The current layout. */
     Layout layout();
 
-    /** Asks a member's journal, this node's own included. */
+    /** Sends a request to a member's journal, which may be this node's own. */
     Future<Reply> ask(String node, Request request, long timeoutMillis);
 
-    /** See {@link io.kvorum.replication.Coordinator#readMonotonically}. */
+    /** Reads a key monotonically; see {@link io.kvorum.replication.Coordinator#readMonotonically}. */
     Future<ReadAnswer> read(String key, ReplicaObserver observer);
 
-    /** This node's durable record of the key with its digest, if the record is small and the node has a time. Never fails. */
+    /**
+     * This node's durable record of the key with its digest, if the record is small and the node has a reliable time.
+     * Never fails.
+     */
     Future<Replicas.Look> look(String key);
 
     /** Whether the member is down or suspected. Also pings it, so that a later call can tell. */
     boolean isSilent(String node);
 
-    /** Completes when the node has a time by which it can tell what has ended; fails when it has none. */
+    /** Completes when the node's time is reliable enough to tell what has expired, and fails if it is not. */
     Future<Void> requireTime();
 }

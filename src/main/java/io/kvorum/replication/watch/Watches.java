@@ -27,11 +27,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The entry to this folder: the views and followers of one node. While nobody follows, it makes no calls. Used on the coordinator's loop. */
+/**
+ * The entry point of this package, which holds the views and followers of one node. It makes no calls while no keys are
+ * watched. Used on the coordinator's event loop.
+ */
 public final class Watches implements Subsystem, TopologyListener {
-    /** Of half a second each. With a mark's wait for slow members that stays below {@link Follower#SILENCE_NANOS}. */
+    /**
+     * The interval between marks, in ticks of half a second. Together with a mark's wait for slow members, it stays
+     * below {@link Follower#SILENCE_NANOS}.
+     */
     private static final int TICKS_BETWEEN_MARKS = 7;
-    /** A view of a prefix takes a read of each key to build. One of a single key is cheap, and there may be very many. */
+    /**
+     * How long an unused view of a prefix is kept. Building it costs a read per key, whereas views of single keys are
+     * cheap and can be very numerous.
+     */
     private static final long PREFIX_LINGER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long KEY_LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -40,20 +49,24 @@ public final class Watches implements Subsystem, TopologyListener {
 
     private final WatchContext context;
     private final KeyFilterMap<View> views = new KeyFilterMap<>();
-    /** The views without followers, and since when. */
+    /** The views without followers, each with the time at which its last follower left. */
     private final Map<View, Long> unused = new LinkedHashMap<>();
 
     private final Map<String, JournalFeed> feeds = new TreeMap<>();
     private final Map<Long, Follower> followers = new HashMap<>();
     private long lastFollower;
     private long ticks;
-    /** Of the elected layout that the views go by. */
+    /** The version of the elected layout that the views use. */
     private long version;
 
     private boolean isShedding;
     private boolean stopped;
 
-    /** @param maxBytes of heap for all views */
+    /**
+     * Creates the subsystem without any views.
+     *
+     * @param maxBytes the heap limit for all views together
+     */
     public Watches(ReplicationSettings settings, ReplicationPorts ports, WatchPorts cluster, long maxBytes) {
         context = new WatchContext(
                 settings,
@@ -64,15 +77,15 @@ public final class Watches implements Subsystem, TopologyListener {
                 new WatchMemory(maxBytes, this::shedSoon));
     }
 
-    /** Bytes of heap that the views take, by estimate. Callable from any thread. */
+    /** The estimated heap usage of the views. Callable from any thread. */
     public long bytes() {
         return context.memory().bytes();
     }
 
     /**
-     * Begins a stream; returns the follower's number.
+     * Starts a stream, and returns the follower's number.
      *
-     * @throws KvorumException INVALID_REQUEST when the id to resume with is not one of these keys
+     * @throws KvorumException INVALID_REQUEST if the id to resume from does not belong to a watch of these keys
      */
     public long follow(WatchRequest request) {
         if (stopped) {
@@ -93,7 +106,7 @@ public final class Watches implements Subsystem, TopologyListener {
         return lastFollower;
     }
 
-    /** The follower's next events, as soon as there are any. One that is not known gets the end of a stream. */
+    /** Yields the follower's next events as soon as there are any. An unknown follower gets the end of the stream. */
     public Future<WatchEvents> next(long number) {
         Follower follower = followers.get(number);
         if (follower == null) {
@@ -106,7 +119,7 @@ public final class Watches implements Subsystem, TopologyListener {
         });
     }
 
-    /** Ends a stream, if it has not ended. */
+    /** Ends a stream, unless it has already ended. */
     public void unfollow(long number) {
         Follower follower = followers.remove(number);
         if (follower == null) {
@@ -120,7 +133,7 @@ public final class Watches implements Subsystem, TopologyListener {
         follower.end(null);
     }
 
-    /** Gives all followers a fresh id; completes when they can take it, or when that takes too long. */
+    /** Gives all followers a fresh id. Completes when they can fetch it, or when that takes too long. */
     public Future<Void> markNow() {
         Promise<Void> done = Promise.promise();
         context.scheduler().after(LAST_MARK_MILLIS, done::tryComplete);
@@ -144,7 +157,7 @@ public final class Watches implements Subsystem, TopologyListener {
         }
     }
 
-    /** Keeps a feed for each of these members, and for no other. */
+    /** Keeps a feed for exactly the given members. */
     private void listenTo(List<String> members) {
         for (String node : List.copyOf(feeds.keySet())) {
             if (!members.contains(node)) {
@@ -200,7 +213,7 @@ public final class Watches implements Subsystem, TopologyListener {
         allViews().forEach(view -> view.close(new WatchEvent.Stale(stopping())));
     }
 
-    /** Ends all streams because the node is isolated. The next mark would find that out too, but only seconds later. */
+    /** Ends all streams because the node is isolated. The next mark would detect that too, but only seconds later. */
     public void cutOff() {
         int required = context.cluster().layout().spec().monotonicR();
         KvorumException why = new KvorumException(
@@ -214,7 +227,10 @@ public final class Watches implements Subsystem, TopologyListener {
         return new KvorumException(FailureCode.NOT_READY, "The node is stopping");
     }
 
-    /** Later than the followers are woken, so that they get the values that were just read for them. */
+    /**
+     * Schedules {@link #shed} after the followers have been woken, so that they get the values that were just read for
+     * them.
+     */
     private void shedSoon() {
         if (!isShedding) {
             isShedding = true;
@@ -222,7 +238,7 @@ public final class Watches implements Subsystem, TopologyListener {
         }
     }
 
-    /** Frees memory, first by what costs least. */
+    /** Frees memory, starting with what is cheapest to lose. */
     private void shed() {
         isShedding = false;
         WatchMemory memory = context.memory();
@@ -244,7 +260,10 @@ public final class Watches implements Subsystem, TopologyListener {
         }
     }
 
-    /** The largest view if it takes a good part of the memory. Else the youngest, so that the watches that run go on. */
+    /**
+     * The view to close: the largest if it uses a substantial share of the memory, otherwise the youngest, so that
+     * established watches continue.
+     */
     private View toRefuse() {
         List<View> all = allViews();
         View largest = Collections.max(
@@ -252,7 +271,7 @@ public final class Watches implements Subsystem, TopologyListener {
         return largest.keys().bytes() >= bytes() / LARGE_SHARE ? largest : all.get(all.size() - 1);
     }
 
-    /** Hands what the feeds hear to the views. */
+    /** Dispatches the feeds' results to the views. */
     private final class Dispatcher implements JournalFeed.Listener {
         @Override
         public void polled(String node, long journal, Polled polled) {
@@ -264,7 +283,7 @@ public final class Watches implements Subsystem, TopologyListener {
                     if (view.subscription(node).follows(journal)) {
                         view.hear(node, notice, polled.position());
                     } else if (view.filter().exact()) {
-                        // The notice has overtaken the answer to the subscription, which tells of an older state.
+                        // The notice has overtaken the response to the subscription, which describes an older state.
                         view.marks().request();
                     }
                 }
@@ -283,7 +302,7 @@ public final class Watches implements Subsystem, TopologyListener {
 
         private void forEachSubscription(String node, Consumer<Subscription> action) {
             for (View view : allViews()) {
-                // An earlier step may have ended a mark, and that a view.
+                // An earlier action may have failed a mark, which in turn may have closed a view.
                 if (view.isOpen()) {
                     action.accept(view.subscription(node));
                 }

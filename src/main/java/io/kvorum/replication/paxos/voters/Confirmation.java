@@ -5,14 +5,16 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.text.ListFormat;
 import java.util.List;
 
-/** Checks an operator's confirmation of the members, as far as a node can. */
+/** Validates an operator's confirmation of the members, as far as a node can check it. */
 final class Confirmation {
     private Confirmation() {}
 
     /**
-     * Whether a list has to be founded: not when the members are the voters, and have their keys.
+     * Whether a new voter list must be founded. None is needed if the members already are the voters and have their
+     * keys.
      *
-     * @throws KvorumException when these members cannot become the voters, or a node outside is seen to run
+     * @throws KvorumException if the members cannot become the voters, or a former voter outside the cluster is still
+     *     running
      */
     static boolean isNeeded(StatusTally tally, int n) {
         List<String> members = tally.own().members();

@@ -14,19 +14,26 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The election of the next voter list by a majority of all voters in force: single-decree Paxos, both of its sides. */
+/**
+ * The election of the next voter list by a majority of the current voters. This is single-decree Paxos, and the class
+ * is both proposer and acceptor.
+ */
 final class Election {
     private final VoterFile file;
     private final Function<ElectionRequest, Future<ElectionReply>> others;
     private long highestBallot;
 
-    /** @param others leads to the other voters */
+    /**
+     * Creates this node's side of the election.
+     *
+     * @param others sends a request to another voter
+     */
     Election(VoterFile file, Function<ElectionRequest, Future<ElectionReply>> others) {
         this.file = file;
         this.others = others;
     }
 
-    /** Answers a request once the answer is on disk. */
+    /** The acceptor: handles a prepare or accept request, and responds once the resulting state is on disk. */
     Future<ElectionReply> consider(ElectionRequest request) {
         boolean[] granted = new boolean[1];
         return file.change(state -> {
@@ -42,9 +49,10 @@ final class Election {
     }
 
     /**
-     * Makes one attempt.
+     * The proposer: runs prepare and accept for one new ballot.
      *
-     * @return completes when this node goes by the elected list, which may be another's wish; fails without a majority
+     * @return completes when this node has adopted the chosen list, which may be another proposer's. Fails without a
+     *     majority
      */
     Future<VoterState> propose(VoterList wish) {
         VoterState before = file.state();
@@ -60,7 +68,10 @@ final class Election {
                 .compose(elected -> file.learn(before.lists().followedBy(elected)));
     }
 
-    /** Yields the pledges of the first majority that grants the step. */
+    /**
+     * Sends a prepare if the list is null, and otherwise an accept. Yields the acceptor states of the first majority
+     * that grants the request.
+     */
     private Future<List<AcceptorState>> ask(VoterState own, long ballot, VoterList list) {
         VoterList voters = own.lists().inForce();
         String after = own.lists().id(own.lists().last());

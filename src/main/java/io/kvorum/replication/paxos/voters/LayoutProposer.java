@@ -4,24 +4,26 @@ import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Readiness;
 import java.util.Map;
 
-/** Says what the next voter list is to change of the layout. Used on the coordinator's loop. */
+/** Supplies the layout change that the next voter list should carry. Used on the coordinator's event loop. */
 public interface LayoutProposer {
-    /** What this node reports. */
+    /** This node's readiness for a move, which goes into its report. */
     Readiness readiness();
 
-    /** The layout that this node is to propose in place of the one of its member list; null when that stays. */
+    /** The layout that this node should propose in place of the layout in its member list; null for no change. */
     ElectedLayout successor(Reports reports);
 
-    /** Whether an operator waits for this node's proposal. A node that is no voter proposes only then. */
+    /** Whether an operator is waiting for this node's proposal. A node that is not a voter proposes only then. */
     boolean isAsked();
 
     /**
-     * What the nodes have said last.
+     * A summary of the nodes' latest reports.
      *
-     * @param votersAreMembers whether the voter list in force names the members with their marks, and has the layout of the member list
-     * @param votersAreSettled whether all of them have received their reserved keys
-     * @param hasNewMark whether a member of the next layout has become another voter since the move began
-     * @param readiness by id, of the nodes that go by this node's voter list and members
+     * @param votersAreMembers whether the current voter list names the members with their marks, and has the member
+     *     list's layout
+     * @param votersAreSettled whether all voters have received their reserved keys
+     * @param hasNewMark whether a member of the next layout has taken a new mark, and so become a different voter,
+     *     since the move began
+     * @param readiness the readiness of the nodes that have this node's voter list and members, by id
      */
     record Reports(
             boolean votersAreMembers, boolean votersAreSettled, boolean hasNewMark, Map<String, Readiness> readiness) {}

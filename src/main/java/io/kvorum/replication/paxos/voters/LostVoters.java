@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells a stall that only an operator's confirmation ends from one that the members can end by themselves. A voter counts as lost when
- * its node has become another voter, or has left and is silent. A member that is merely down does not. Only messages depend on this.
+ * Distinguishes a stall that only an operator's confirmation can end from a stall that the members can end themselves.
+ * A voter counts as lost if its node has become a different voter, or has left and does not respond. A member that is
+ * merely down is not lost. Only diagnostics depend on this class.
  */
 final class LostVoters {
     private final StatusTally tally;
@@ -24,7 +25,7 @@ final class LostVoters {
         this.placement = placement;
     }
 
-    /** The keys whose replicas cannot all get a vote without a confirmation, even if every member runs. */
+    /** The keys whose replicas cannot all get a vote without a confirmation, even if every member is running. */
     static KeyRanges keys(StatusTally tally, Placement placement) {
         return new LostVoters(tally, placement).keys();
     }
@@ -32,7 +33,7 @@ final class LostVoters {
     private KeyRanges keys() {
         VoterLists lists = tally.lists();
         if (lists.isEmpty()) {
-            // A node on an empty disk gets the list from the first member that answers.
+            // A node on an empty disk gets the list from the first member that responds.
             return tally.own().departed() > 0 && tally.absentMembers().isEmpty() ? KeyRanges.ALL : KeyRanges.NONE;
         }
         if (!tally.rivals().isEmpty()) {
@@ -58,9 +59,10 @@ final class LostVoters {
     }
 
     /**
-     * For each voter that will never receive some keys by the list of this number, those keys.
+     * The keys that each voter will never receive under the list with the given number. Voters without such keys are
+     * omitted.
      *
-     * @param before the same for the list before
+     * @param before the result for the previous list
      */
     private Map<Voter, KeyRanges> stuck(long number, Map<Voter, KeyRanges> before) {
         KeyRanges unobtainable = withTooFewSources(number, before);
@@ -69,7 +71,7 @@ final class LostVoters {
             return stuck;
         }
         for (Voter voter : tally.lists().get(number).voters()) {
-            // A voter keeps its vote on what it receives by the list before.
+            // A voter keeps its vote on the keys that it receives under the previous list.
             KeyRanges coming = lacks(voter, number - 1).minus(before.getOrDefault(voter, KeyRanges.NONE));
             KeyRanges keys = lacks(voter, number).within(unobtainable).minus(coming);
             if (!keys.isEmpty()) {
@@ -79,7 +81,10 @@ final class LostVoters {
         return stuck;
     }
 
-    /** A founded list needs all its voters as sources, and an elected one a majority of each key's former replicas. */
+    /**
+     * The keys that have too few sources left. A founded list needs all its voters as sources, and an elected list
+     * needs a majority of each key's former replicas.
+     */
     private KeyRanges withTooFewSources(long number, Map<Voter, KeyRanges> stuckBefore) {
         if (number == 1) {
             return lost(tally.lists().get(1)).isEmpty() ? KeyRanges.NONE : KeyRanges.ALL;
@@ -88,7 +93,7 @@ final class LostVoters {
         int replicas = Math.min(before.placement(placement).n(), before.voters().size());
         int spare = replicas - tally.sourcesNeeded(number, placement);
         List<Voter> lost = lost(before);
-        // An ordinary rebuild ends here, and so builds no ring with every beat.
+        // An ordinary rebuild returns here, which avoids building a ring on every beat.
         if (lost.size() + stuckBefore.size() <= spare) {
             return KeyRanges.NONE;
         }
@@ -97,7 +102,7 @@ final class LostVoters {
         return KeyRanges.inAtLeast(spare + 1, missing);
     }
 
-    /** Nothing, unless the voter has said so. */
+    /** The keys that the voter reports as missing under the given list; none if it has not reported. */
     private KeyRanges lacks(Voter voter, long number) {
         Report report = tally.reportOf(voter);
         return report != null && report.lists().isInLineWith(tally.lists())

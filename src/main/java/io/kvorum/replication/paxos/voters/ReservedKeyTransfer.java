@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Brings one voter the reserved keys that one list gave it, with their promises. It goes on when later lists come, for their new
- * replicas may have nobody else to receive from. Records without a promise come by the range transfer, for which the read gate waits.
+ * Transfers to this voter the reserved keys that one voter list assigned to it, including their promises. The transfer
+ * continues when later lists arrive, because their new replicas may have no other source. Records without a promise
+ * come by the range transfer, for which the read gate waits.
  */
 final class ReservedKeyTransfer {
     private final Voter voter;
@@ -28,32 +29,35 @@ final class ReservedKeyTransfer {
     private final Runnable whenGiven;
     private final Map<String, Source> sources = new TreeMap<>();
     private boolean counted;
-    /** Whether enough sources have given everything, and only the range transfer is waited for. */
+    /** Whether enough sources have delivered everything, so that only the range transfer remains. */
     private boolean awaitsRanges;
 
     private boolean stopped;
 
-    /** How far one source has come. */
+    /** The progress of the pull from one source. */
     private static final class Source {
         private KeyRanges given = KeyRanges.NONE;
 
-        /** The report by which it was asked last. Only another report can offer more. */
+        /** The source's report when it was last asked. Only a different report can offer more keys. */
         private Report askedBy;
 
         private boolean pulling;
 
-        /** Why its last page did not come; null when it did. */
+        /** Why the last page failed; null if it arrived. */
         private String trouble;
-        /** The request for that page, while its cursor may still be valid; else null. */
+        /** The request for the failed page, while its cursor may still be valid; otherwise null. */
         private Pull interrupted;
 
-        /** Where a pull begins: at the page that failed, if it asks the same voter for the same keys. */
+        /**
+         * The request with which a pull begins: the failed page, if it asked the same voter for the same keys, and
+         * otherwise the first page.
+         */
         Pull resume(Pull first) {
             return interrupted != null && interrupted.at(null).equals(first) ? interrupted : first;
         }
     }
 
-    /** @param number of the list */
+    /** Creates the transfer for the voter list with the given number. */
     ReservedKeyTransfer(long number, VoterFile file, VoterPorts ports, Runnable whenGiven) {
         this.voter = file.state().voter();
         this.number = number;
@@ -63,7 +67,7 @@ final class ReservedKeyTransfer {
         this.whenGiven = whenGiven;
     }
 
-    /** Whether the same voter still lacks keys by the same list. */
+    /** Whether the given state still has the same voter and list, and still lacks keys under that list. */
     boolean isNeededBy(VoterState state) {
         return state != null
                 && state.voter().equals(voter)
@@ -71,17 +75,17 @@ final class ReservedKeyTransfer {
                 && !state.rights().lacks(number).isEmpty();
     }
 
-    /** Whether pages are coming, or the range transfer is all that is left. */
+    /** Whether pages are arriving, or only the range transfer remains. */
     boolean isFlowing() {
         return awaitsRanges || sources.values().stream().anyMatch(source -> source.pulling && source.trouble == null);
     }
 
-    /** Why pages did not come. */
+    /** The reasons why pages failed. */
     Stream<String> troubles() {
         return sources.values().stream().map(source -> source.trouble).filter(Objects::nonNull);
     }
 
-    /** The next {@link #advance} asks the sources again that failed. */
+    /** Makes the next {@link #advance} ask the failed sources again. */
     void tryAgain() {
         sources.values().stream()
                 .filter(source -> source.trouble != null && !source.pulling)
@@ -93,10 +97,12 @@ final class ReservedKeyTransfer {
     }
 
     /**
-     * Asks each source for what it offers and has not given yet, and takes the vote on what enough have given.
+     * Asks each source for the keys that it offers and has not yet delivered, and takes up the vote on keys that enough
+     * sources have delivered.
      *
-     * @param lacksRanges whether the range transfer is under way. An elected list must not settle then: a node that has left would remove
-     *     its reserved keys, and the other sources may lack their plain writes
+     * @param lacksRanges whether the range transfer is still running. An elected list must not settle meanwhile,
+     *     because a departed node would then remove its reserved keys, and the other sources may lack the plain writes
+     *     to those keys
      */
     void advance(StatusTally tally, Placement placement, boolean lacksRanges) {
         KeyRanges lacking = tally.own().rights().lacks(number);

@@ -10,11 +10,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What keeps a node from voting on all its keys, in words for an operator. They name the confirmation only where {@link LostVoters}
- * finds no other way, and never without its price.
+ * Explains to an operator what keeps a node from voting on all its keys. The text suggests a confirmation only if
+ * {@link LostVoters} finds no other way, and always states its risks.
  *
- * @param text what is waited for, and what helps
- * @param mayPass whether it may be over in a moment although nobody does anything
+ * @param text describes what is awaited, and what would help
+ * @param mayPass whether the stall may end shortly without intervention
  */
 record StallReason(String text, boolean mayPass) {
     static final StallReason STARTING =
@@ -28,10 +28,10 @@ record StallReason(String text, boolean mayPass) {
                     + " and locks with their fencing tokens, so a held lock may be granted again";
 
     /**
-     * Null when there is none.
+     * Finds the reason for a stall; null if there is no stall.
      *
-     * @param lostKeys as {@link LostVoters} finds them
-     * @param troubles why keys did not come
+     * @param lostKeys the result of {@link LostVoters}
+     * @param troubles the reasons why transfers of keys failed
      */
     static StallReason of(StatusTally tally, int n, KeyRanges lostKeys, List<String> troubles) {
         if (!tally.hasEnoughMembers(n)) {
@@ -64,7 +64,10 @@ record StallReason(String text, boolean mayPass) {
         return text.contains(CONFIRM);
     }
 
-    /** The message of a failed request for a key whose voters are lost, with the remedy unless it names that already. */
+    /**
+     * Appends the remedy to the message of a failed request for a key whose voters are lost, unless the message already
+     * contains it.
+     */
     static String withConfirmation(String message) {
         return message.contains(CONFIRM)
                 ? message
@@ -146,7 +149,7 @@ record StallReason(String text, boolean mayPass) {
                 true);
     }
 
-    /** What to do about those of the voters that are members, and silent. */
+    /** The remedy for those of the given voters that are members and do not respond. */
     private static String start(StatusTally tally, List<Voter> voters) {
         List<String> down = silent(tally, voters).stream()
                 .filter(tally.own().members()::contains)
@@ -154,7 +157,10 @@ record StallReason(String text, boolean mayPass) {
         return down.isEmpty() ? "" : ". " + startOrRemove(down);
     }
 
-    /** A voter that has left can still vote with its files. One that has run without them never can again. */
+    /**
+     * The remedy for lost voters. A departed voter can still vote if it restarts with its files, but a voter that has
+     * run without them never can.
+     */
     private static String recovery(StatusTally tally, List<Voter> voters) {
         List<String> silent = silent(tally, voters);
         if (silent.isEmpty()) {

@@ -8,29 +8,39 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** Exchanges reports with other nodes. One call to each is under way at a time, so an older answer never replaces a newer one. */
+/**
+ * Exchanges voter reports with the other nodes. At most one call to each node is in flight, so an older response never
+ * replaces a newer one.
+ */
 final class StatusExchange {
     private final BiFunction<String, Report, Future<Report>> exchange;
     private final Runnable whenHeard;
     private final Map<String, Contact> contacts = new TreeMap<>();
 
     private static final class Contact {
-        /** What the node was sent last; null when it is to be asked again anyway. */
+        /** The report last sent to the node; null if the node should be asked again regardless. */
         private Report sent;
 
-        /** Its answer to the last call that has ended; null when there was none. */
+        /** The node's response to the last completed call; null if it gave none. */
         private Report heard;
 
         private boolean calling;
     }
 
-    /** @param exchange yields null for a node that does not answer */
+    /**
+     * Creates the exchange without any contacts.
+     *
+     * @param exchange sends a report to a node, and yields the node's own report, or null if it does not respond
+     */
     StatusExchange(BiFunction<String, Report, Future<Report>> exchange, Runnable whenHeard) {
         this.exchange = exchange;
         this.whenHeard = whenHeard;
     }
 
-    /** Calls those of the nodes that were not sent this report yet, and forgets all other nodes. */
+    /**
+     * Sends the report to those of the given nodes that have not been sent it yet, and drops all nodes that are not
+     * given.
+     */
     void tell(Set<String> nodes, Report own) {
         contacts.keySet().retainAll(nodes);
         for (String node : nodes) {
@@ -47,7 +57,7 @@ final class StatusExchange {
         }
     }
 
-    /** The next {@link #tell} calls these nodes although this one has no news for them. */
+    /** Makes the next {@link #tell} call the matching nodes, even if this node has no news for them. */
     void askAgain(Predicate<String> which) {
         contacts.forEach((node, contact) -> {
             if (!contact.calling && which.test(node)) {
@@ -56,7 +66,10 @@ final class StatusExchange {
         });
     }
 
-    /** Another node has called. Its call may have been long under way, so news in it is only a reason to ask. */
+    /**
+     * Notes a call from another node. That call may have been in transit for a long time, so news in it only prompts
+     * this node to ask.
+     */
     void calledBy(Report theirs) {
         Contact contact = contacts.get(theirs.voter().id());
         if (contact != null && !theirs.equals(contact.heard)) {
@@ -64,7 +77,7 @@ final class StatusExchange {
         }
     }
 
-    /** What the nodes that answer said last, beside this node's own report. */
+    /** The latest reports of the responding nodes, together with this node's own report. */
     StatusTally tally(Report own) {
         return StatusTally.of(
                 own, contacts.values().stream().map(contact -> contact.heard).toList());

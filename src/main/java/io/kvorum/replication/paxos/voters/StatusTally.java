@@ -16,12 +16,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What the nodes have reported, and which step that allows. Decides, and does nothing.
+ * The nodes' reports, and the next step for the voter list that those reports allow. Pure logic, without side effects.
  *
- * @param reports by id, of this node and of all that answer
+ * @param reports the reports of this node and of all responding nodes, by id
  */
 record StatusTally(Report own, Map<String, Report> reports) {
-    /** @param heard with null for each node that does not answer */
+    /**
+     * Builds the tally from this node's report and the responses.
+     *
+     * @param heard contains null for each node that does not respond
+     */
     static StatusTally of(Report own, List<Report> heard) {
         Map<String, Report> reports = new TreeMap<>();
         heard.stream()
@@ -39,32 +43,35 @@ record StatusTally(Report own, Map<String, Report> reports) {
         return reports.containsKey(node);
     }
 
-    /** What this very voter said; null when it is silent, or its node has become another voter. */
+    /** The report of exactly this voter; null if its node does not respond, or has become a different voter. */
     Report reportOf(Voter voter) {
         Report report = reports.get(voter.id());
         return report != null && report.voter().equals(voter) ? report : null;
     }
 
-    /** Whether the members are enough for a majority of a key's {@code n} replicas. */
+    /** Whether there are enough members for a majority of a key's {@code n} replicas. */
     boolean hasEnoughMembers(int n) {
         return own.members().size() >= VoterList.majorityOf(n);
     }
 
-    /** The members that are silent, or go by another member list. */
+    /** The members that do not respond, or have a different member list. */
     List<String> absentMembers() {
         return own.members().stream()
                 .filter(id -> !answers(id) || !reports.get(id).members().equals(own.members()))
                 .toList();
     }
 
-    /** The members whose voter lists were founded apart from this node's. */
+    /** The members whose voter lists were founded independently of this node's. */
     List<String> rivals() {
         return own.members().stream()
                 .filter(id -> answers(id) && reports.get(id).lists().isRivalOf(lists()))
                 .toList();
     }
 
-    /** The members as a list that replaces all that were reported; only when none is {@link #absentMembers absent}. */
+    /**
+     * Founds a voter list of the members, which replaces all reported lists. Call this only if no member is
+     * {@link #absentMembers absent}.
+     */
     VoterLists founding(boolean confirmed, Topology topology, Entropy entropy) {
         long most = reports.values().stream()
                 .mapToLong(report -> report.lists().confirmations())
@@ -72,14 +79,15 @@ record StatusTally(Report own, Map<String, Report> reports) {
                 .orElse(0);
         List<Voter> voters =
                 own.members().stream().map(id -> reports.get(id).voter()).toList();
-        // A move under way has no next voters then, and so the first election calls it off.
+        // The list has no next voters, so the first election calls off any running move.
         VoterList list = new VoterList(voters, topology.ringMembers().zones(), topology.layout(), List.of());
         return VoterLists.founded(confirmed ? most + 1 : 0, list, entropy);
     }
 
     /**
-     * Whether this node is to found a list: the first one, or one in place of rivals. While all members answer and nobody has left, no
-     * node outside can vote, and no operator has to say so. The first member does it for all.
+     * Whether this node should found a list, either the first list or a replacement for rival lists. While all members
+     * respond and no node has left, no outside node can vote, so no operator has to confirm that. The first member
+     * founds the list for the whole cluster.
      */
     boolean mayFound(int n) {
         return (own.members().stream()
@@ -97,8 +105,8 @@ record StatusTally(Report own, Map<String, Report> reports) {
     }
 
     /**
-     * The members of the next layout that may know of a switch. A founded list calls the move off, and the voter that has elected the
-     * switch may have lost its disk since.
+     * The members of the next layout that may know of a switch. This matters because a founded list calls the move off,
+     * and the voter that elected the switch may have lost its disk since.
      */
     List<String> mayKnowOfSwitch(ElectedLayout layout) {
         return !layout.isMoving()
@@ -109,19 +117,19 @@ record StatusTally(Report own, Map<String, Report> reports) {
                         .toList();
     }
 
-    /** The member as a voter of the next list; null when it is new and has not answered. */
+    /** The member as a voter of the next list; null if it is new and has not responded. */
     private Voter candidate(String id) {
         return answers(id) && reports.get(id).lists().endsLike(lists())
                 ? reports.get(id).voter()
                 : lists().inForce().find(id);
     }
 
-    /** The members that are no voters yet, and have not answered. */
+    /** The members that are not voters yet, and have not responded. */
     List<String> awaitedNewcomers() {
         return own.members().stream().filter(id -> candidate(id) == null).toList();
     }
 
-    /** Whether the list in force names the members, as they are now. */
+    /** Whether the current voter list names exactly the members, with their current marks. */
     boolean isUpToDate() {
         return !lists().isEmpty()
                 && lists().inForce()
@@ -134,7 +142,7 @@ record StatusTally(Report own, Map<String, Report> reports) {
         return lists().isSettled() && isUpToDate() && rivals().isEmpty();
     }
 
-    /** The voters in force that go by this node's member list and voter list. */
+    /** The current voters that have this node's member list and voter list. */
     List<Voter> supporters() {
         return lists().inForce().voters().stream()
                 .filter(voter -> supports(reportOf(voter)))
@@ -147,7 +155,7 @@ record StatusTally(Report own, Map<String, Report> reports) {
                 && report.members().equals(own.members());
     }
 
-    /** What a move has to know of the reports. */
+    /** Summarizes the reports for the planning of moves. */
     LayoutProposer.Reports forMoves(Topology topology) {
         VoterList inForce = lists().inForce();
         Map<String, Readiness> readiness = new TreeMap<>();
@@ -169,17 +177,17 @@ record StatusTally(Report own, Map<String, Report> reports) {
     }
 
     /**
-     * The list that this node is to propose; null when there is none.
+     * The list that this node should propose; null if there is none.
      *
-     * @param accepted what it has accepted in the election, or null. That list may be elected already, so the election is brought to an
-     *     end even when the members need none any more
-     * @param topology the member list in force
-     * @param successor of its layout; null when that is to stay
+     * @param accepted the list that this node has accepted in the election, or null. That list may already be chosen,
+     *     so the election is completed even if the members no longer need a change
+     * @param topology the current member list
+     * @param successor the layout that should follow the topology's layout; null for no change
      */
     VoterList nextList(int n, VoterList accepted, Topology topology, ElectedLayout successor) {
         ElectedLayout layout = topology.layout();
         VoterList inForce = lists().inForce();
-        // A member list that has yet to adopt the layout of the voter list would undo a switch.
+        // A member list that has yet to adopt the voter list's layout would undo a switch.
         if (supporters().size() < inForce.majority()
                 || !layout.or(inForce.layout()).equals(layout)) {
             return null;
@@ -212,7 +220,7 @@ record StatusTally(Report own, Map<String, Report> reports) {
         return new VoterList(inForce.voters(), inForce.zones(), successor, next);
     }
 
-    /** Whether every voter in force has said that it has received its keys. */
+    /** Whether every current voter has reported that it has received its keys. */
     boolean allHaveReceived() {
         return !lists().isEmpty()
                 && lists().inForce().voters().stream()
@@ -220,14 +228,17 @@ record StatusTally(Report own, Map<String, Report> reports) {
                         .allMatch(report -> report != null && report.rights().isWhole(lists(), lists().last()));
     }
 
-    /** From whom this node receives keys by the list of this number: the voters before, or all others of a founded list. */
+    /**
+     * The sources of this node's keys under the list with the given number: the previous list's voters or, for a
+     * founded list, all its other voters.
+     */
     List<Voter> sources(long number) {
         return lists().get(Math.max(1, number - 1)).voters().stream()
                 .filter(voter -> !voter.equals(own.voter()))
                 .toList();
     }
 
-    /** From how many {@link #sources} this node needs each key. */
+    /** How many {@link #sources} must deliver each key. */
     int sourcesNeeded(long number, Placement placement) {
         if (number == 1) {
             return sources(number).size();
@@ -236,7 +247,10 @@ record StatusTally(Report own, Map<String, Report> reports) {
         return VoterList.majorityOf(n);
     }
 
-    /** The keys for which one of the {@link #sources} counts: it had a vote on them, and casts none by the former list any more. */
+    /**
+     * The keys for which one of the {@link #sources} counts: it had a vote on those keys, and no longer votes under the
+     * former list.
+     */
     KeyRanges offer(Voter source, long number, Placement placement) {
         Report report = reportOf(source);
         if (report == null || !gives(report.lists(), number, lists().id(number))) {
@@ -245,7 +259,10 @@ record StatusTally(Report own, Map<String, Report> reports) {
         return number == 1 ? KeyRanges.ALL : report.rights().votes(number - 1, placement);
     }
 
-    /** Whether a node with these lists has gone on to the list of this number and id, and still keeps the keys that it had before. */
+    /**
+     * Whether a node with the given lists has adopted the list with this number and id, and still keeps the keys that
+     * it had before.
+     */
     static boolean gives(VoterLists theirs, long number, String id) {
         return id.equals(theirs.id(number)) && theirs.settled() < number;
     }

@@ -14,7 +14,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Answers rounds by what {@link VoterMonitor} has on disk. Asked with every step, so it works out a state only once. */
+/**
+ * Tells Paxos rounds which nodes vote on a key, based on the state that {@link VoterMonitor} has on disk. It is
+ * consulted for every step of a round, so it caches what it derives from that state.
+ */
 public final class VoteGate {
     private final VoterMonitor watch;
     private final Supplier<Layout> members;
@@ -22,15 +25,16 @@ public final class VoteGate {
     private View view;
 
     /**
-     * The replicas of a key by one voter list.
+     * The replicas of a key under one voter list.
      *
-     * @param list tells the voter list from every other one: at most 64 letters, digits, dots and dashes
-     * @param layout gives the key the same replicas as the voter list
-     * @param nodes in preference order; during a move the present ones, and then the other next ones
+     * @param list uniquely identifies the voter list, in at most 64 letters, digits, dots and dashes
+     * @param layout a layout that gives the key the same replicas as the voter list
+     * @param nodes in preference order. During a move, the current replicas are followed by the remaining replicas of
+     *     the next layout
      */
     public record Electorate(String list, Layout layout, List<String> nodes) {}
 
-    /** What follows from one state of the voter and one member list. */
+    /** The values derived from one voter state and one member list. */
     private record View(
             VoterState state,
             Layout members,
@@ -57,7 +61,10 @@ public final class VoteGate {
                     state.rights().lacks(lists.last()));
         }
 
-        /** The present replicas; null when the two lists give the key different ones, or go by different elected layouts. */
+        /**
+         * The key's current replicas; null if the voter list and the member list disagree on them, or on the elected
+         * layout.
+         */
         List<String> replicas(String key) {
             List<String> voters = ring.replicas(key).nodes();
             return state.lists().inForce().layout().version() == members.version()
@@ -68,7 +75,10 @@ public final class VoteGate {
                     : null;
         }
 
-        /** A node that is only a next replica votes at once with what it has: the present ones have the rest. */
+        /**
+         * Whether this node may vote on the key. A node that is a replica only in the next layout votes immediately
+         * with what it has, because the current replicas have the rest.
+         */
         boolean hasVote(String key) {
             String id = state.voter().id();
             List<String> present = replicas(key);
@@ -81,15 +91,19 @@ public final class VoteGate {
         }
     }
 
-    /** @param members the layout of the member list in force */
+    /**
+     * Creates the gate.
+     *
+     * @param members supplies the layout of the current member list
+     */
     public VoteGate(VoterMonitor watch, Supplier<Layout> members, ReadGate readGate) {
         this.watch = watch;
         this.members = members;
         this.readGate = readGate;
     }
 
-    /** Null without a voter list. */
-    @SuppressWarnings("ReferenceEquality") // a changed state is another object; comparing contents would cost
+    /** The current derived values; null without a voter list. */
+    @SuppressWarnings("ReferenceEquality") // a changed state is a new object, and comparing contents is costly
     private View view() {
         VoterState state = watch.state();
         if (state == null || state.lists().isEmpty()) {
@@ -102,9 +116,10 @@ public final class VoteGate {
     }
 
     /**
-     * Whom a round asks that begins now.
+     * The acceptors of a Paxos round for the key that begins now.
      *
-     * @throws KvorumException VOTERS_UNAVAILABLE when this node has no voter list, or its member list gives the key other replicas
+     * @throws KvorumException VOTERS_UNAVAILABLE if this node has no voter list, or its member list gives the key
+     *     different replicas
      */
     public Electorate of(String key) {
         View now = view();
@@ -118,7 +133,7 @@ public final class VoteGate {
                 now.members().isMoving() ? now.members().replicas(key) : replicas);
     }
 
-    /** Why this node has no vote on the key by that list now; null when it has one. */
+    /** Why this node cannot currently vote on the key under the given list; null if it can. */
     public KvorumException refusal(String list, String key) {
         View now = view();
         if (now == null || !now.list().equals(list)) {
@@ -130,7 +145,7 @@ public final class VoteGate {
         return readGate.refusal(key);
     }
 
-    /** The same answer, whose failure names the remedy if the key's voters are lost. */
+    /** Wraps a response so that its failure names the remedy if the key's voters are lost. */
     public <T> Future<T> explaining(String key, Future<T> answer) {
         return answer.recover(failure -> Future.failedFuture(watch.explained(key, failure)));
     }
@@ -140,12 +155,14 @@ public final class VoteGate {
         return watch.file().isIdle();
     }
 
-    /** Lets this node go on to no other voter list before the work has ended. */
+    /** Prevents this node from adopting another voter list until the work has ended. */
     public void keepListDuring(Future<?> work) {
         watch.file().pinDuring(work);
     }
 
-    /** Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys. */
+    /**
+     * Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys.
+     */
     public boolean isAtRest() {
         View now = view();
         return now != null
@@ -156,8 +173,8 @@ public final class VoteGate {
     }
 
     /**
-     * Whether a record must stay although the member list gives its key to others. A reserved one stays while this node may vote on it, or
-     * any voter may have to receive it.
+     * Whether a record must stay although the member list assigns its key to other nodes. A reserved record stays while
+     * this node may vote on it, or any voter may still have to receive it.
      */
     public boolean keeps(Record record) {
         View now = view();

@@ -24,16 +24,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The file of a voter and the messages about voter lists, each one line of {@link SealedJson}. The file:
+ * The codec for a voter's file and for the messages about voter lists, each of which is one line of {@link SealedJson}.
+ * The file looks like this:
  *
  * <pre>{"voter":"b@77aa02c1b3d4e5f6","confirmations":0,"origin":"a6b1c2d3e4f50617","settled":1,"lists":2,
  * "list1":"a@5f0c2a9be1d34c77","lacks1":"","list2":"a@5f0c2a9be1d34c77,b@77aa02c1b3d4e5f6","lacks2":"0-17,905-1200",
  * "promised":0,"acceptedAt":0,"accepted":"","n":1,"vnodes":150,"checksum":"1c291ca3"}</pre>
  *
- * <p>Readers pass over members that they do not know, and throw {@link MalformedRecordException} for all else that is wrong.
+ * <p>The decoders ignore unknown JSON members, and throw {@link MalformedRecordException} for any other defect.
  */
 public final class VoterCodec {
-    /** Leaves room to count on from any ballot that was heard. */
+    /** The maximum ballot, low enough that counting on from any received ballot cannot overflow. */
     private static final long MAX_BALLOT = Long.MAX_VALUE / 2;
 
     private VoterCodec() {}

@@ -17,7 +17,9 @@ import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** This node's state as a voter. A change takes force once it is on disk, one change after the other. */
+/**
+ * This node's durable state as a voter. Changes are applied one at a time, and each takes effect once it is on disk.
+ */
 final class VoterFile {
     private final String self;
     private final Placement placement;
@@ -32,12 +34,16 @@ final class VoterFile {
     /** The work that a change has to wait for. */
     private final List<Future<?>> pins = new ArrayList<>();
 
-    /** The voter that this node was when it found that it had lost data; else null. */
+    /** The voter that this node was when it detected a loss of data; otherwise null. */
     private Voter lost;
 
     private record Change(UnaryOperator<VoterState> step, Promise<VoterState> done) {}
 
-    /** @param stored null when there is no file */
+    /**
+     * Creates the file's in-memory state.
+     *
+     * @param stored the state on disk; null if there is no file
+     */
     VoterFile(
             String self,
             Placement placement,
@@ -53,7 +59,7 @@ final class VoterFile {
         this.whenChanged = whenChanged;
     }
 
-    /** As it is on disk; null while there is none, or it is that of a voter who lost data. */
+    /** The state on disk; null if there is none, or if it belongs to a voter that lost data. */
     VoterState state() {
         return isLost() ? null : state;
     }
@@ -62,22 +68,22 @@ final class VoterFile {
         return state != null && state.voter().equals(lost);
     }
 
-    /** Whether no change is under way. */
+    /** Whether no change is in progress. */
     boolean isIdle() {
         return !changing;
     }
 
-    /** Whether the disk did not take the last change. */
+    /** Whether the last change could not be written to disk. */
     boolean isFailing() {
         return failing;
     }
 
-    /** This node lost data. It is no voter until its new mark is on disk. */
+    /** Notes that this node has lost data. It is not a voter until its new mark is on disk. */
     void lose() {
         lost = state == null ? null : state.voter();
     }
 
-    /** Completes when the disk does not name a voter who lost data. */
+    /** Completes when the disk no longer names a voter that lost data. */
     Future<Void> saveLoss() {
         return isLost() ? create().mapEmpty() : Future.succeededFuture();
     }
@@ -91,7 +97,7 @@ final class VoterFile {
         return change(now -> now.with(now.rights().learn(lists, placement, entropy)));
     }
 
-    /** Yields the state after the step, once that is on disk. */
+    /** Applies a step, and yields the resulting state once that is on disk. */
     Future<VoterState> change(UnaryOperator<VoterState> step) {
         Change change = new Change(step, Promise.promise());
         waiting.add(change);
@@ -99,7 +105,7 @@ final class VoterFile {
         return change.done().future();
     }
 
-    /** Puts all changes off until the work has ended. Legal only while {@link #isIdle}. */
+    /** Postpones all changes until the work has ended. Allowed only while {@link #isIdle}. */
     void pinDuring(Future<?> work) {
         Invariant.check(isIdle(), "a voter state at rest", () -> "a change under way");
         pins.add(work);

@@ -9,22 +9,22 @@ import io.kvorum.cluster.VotingRights;
 import io.kvorum.ring.KeyRanges;
 import java.util.List;
 
-/** What nodes say to each other about voter lists. */
+/** The messages that nodes exchange about voter lists. */
 public final class VoterMessages {
     private VoterMessages() {}
 
     /**
-     * What a node tells of itself. It is answered with the other's.
+     * A node's report on its own state. The receiver responds with its own report.
      *
-     * @param members the ids in its member list, sorted
-     * @param departed how many have left by that list
+     * @param members the ids in the node's member list, sorted
+     * @param departed the number of nodes that have left, according to that list
      */
     public record Report(VotingRights rights, List<String> members, long departed, Readiness readiness) {
         public Report {
             members = List.copyOf(members);
         }
 
-        /** Of a node that knows no moves. */
+        /** Creates the report of a node that does not support moves. */
         public Report(VotingRights rights, List<String> members, long departed) {
             this(rights, members, departed, Readiness.NONE);
         }
@@ -39,20 +39,20 @@ public final class VoterMessages {
     }
 
     /**
-     * A step of an election.
+     * A Paxos prepare or accept request in the election of a voter list.
      *
-     * @param after the id of the list whose successor is elected
-     * @param list to be accepted; null asks for a promise
+     * @param after the id of the list whose successor is being elected
+     * @param list the list to accept; null for a prepare request
      */
     public record ElectionRequest(Voter to, String after, long ballot, VoterList list) {}
 
-    /** The answer to a request, with what the voter has pledged by now. */
+    /** The response to an {@link ElectionRequest}, with what the acceptor has promised and accepted so far. */
     public record ElectionReply(boolean granted, AcceptorState acceptorState) {}
 
     /**
-     * Asks for a page of reserved keys.
+     * A request for a page of reserved keys.
      *
-     * @param number of the voter list by which the asker receives them
+     * @param number the number of the voter list under which the caller receives the keys
      * @param list the id of that list
      * @param cursor null for the first page
      */

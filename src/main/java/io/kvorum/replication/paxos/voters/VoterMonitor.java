@@ -31,17 +31,22 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Makes the voter list follow the member list. Whenever this node has news it tells the others, and takes the step that their answers
- * allow ({@link StatusTally}). A cluster at rest sends nothing.
+ * Keeps the voter list in step with the member list. Whenever this node has news, it reports to the other nodes, and
+ * takes the step that their responses allow ({@link StatusTally}). A cluster at rest sends no messages.
  */
 public final class VoterMonitor {
-    /** For so many beats after news or a refusal, what failed is tried again with each. A change that takes longer is waiting. */
+    /**
+     * For this many beats after news or a refusal, failures are retried on every beat. A change that takes longer is
+     * reported as waiting.
+     */
     private static final int EAGER_BEATS = 8;
 
-    /** Later it is tried with one of so many. */
+    /** After the eager beats, failures are retried once in this many beats. */
     private static final int SLOW_BEATS = 10;
 
-    /** Five minutes. Nodes that have left are called no longer, until there is news or a refusal. */
+    /**
+     * Five minutes' worth of beats. After that, departed nodes are not called again until there is news or a refusal.
+     */
     private static final int PATIENT_BEATS = 600;
 
     private static final long FIRST_RETRY_MILLIS = 100;
@@ -65,16 +70,16 @@ public final class VoterMonitor {
     private boolean stepDue;
     private boolean stopped;
 
-    /** These three are read by scrapes of the metrics. */
+    /** This field and the next two are read by metrics scrapes. */
     private volatile VotingStatus status;
 
     private volatile boolean awaitsConfirmation;
     private final LongAdder refusals = new LongAdder();
 
     /**
-     * The node that the watch is a part of.
+     * The node that the monitor belongs to.
      *
-     * @param placement as configured; an elected layout may have another N
+     * @param placement the configured placement. An elected layout may have a different N
      */
     public record Host(
             ReplicationSettings settings,
@@ -95,18 +100,22 @@ public final class VoterMonitor {
             return members.membership().layout().spec().n();
         }
 
-        /** Whether all members know conditional writes; nothing is sent or written before. */
+        /** Whether all members support conditional writes. Until then, the monitor sends and writes nothing. */
         boolean levelReached() {
             return members.levels().isReached(Level.CONDITIONAL_WRITES);
         }
 
-        /** Whether it is known if the node holds what it once acknowledged. */
+        /** Whether it has been determined if the node still holds what it once acknowledged. */
         boolean trusted() {
             return members.incarnationMonitor().isConfirmed();
         }
     }
 
-    /** @param stored as it is on disk; null when there is nothing */
+    /**
+     * Creates the monitor.
+     *
+     * @param stored the voter state on disk; null if there is none
+     */
     public VoterMonitor(Host host, VoterState stored, VoterPorts ports) {
         this.host = host;
         this.ports = ports;
@@ -117,9 +126,10 @@ public final class VoterMonitor {
     }
 
     /**
-     * Nobody asks a node that has left before reserved keys are purged. If it came back with its copies, they would undo deletes. So they
-     * go before it remembers the list, and thereby before it can become a voter again. Where siblings are kept, reserved keys are
-     * keys like all others.
+     * Saves the state, first discarding the reserved keys if the new lists release this departed node. Purges of
+     * reserved keys do not consult a departed node, so its copies would undo deletes if it rejoined. They are therefore
+     * removed before the node persists the list, and thus before it can become a voter again. In siblings mode,
+     * reserved keys are ordinary keys.
      */
     private Future<Void> save(VoterState next) {
         VoterState now = state();
@@ -138,17 +148,17 @@ public final class VoterMonitor {
         return file.state();
     }
 
-    /** Null while not all members know conditional writes. Callable from any thread. */
+    /** The voting status; null until all members support conditional writes. Callable from any thread. */
     public VotingStatus status() {
         return status;
     }
 
-    /** Whether this node waits for voters that are lost, so that an operator has to act. Callable from any thread. */
+    /** Whether this node is waiting for lost voters, so that an operator has to act. Callable from any thread. */
     public boolean awaitsConfirmation() {
         return awaitsConfirmation;
     }
 
-    /** How often this node had no voters for a round, or no vote in it. Callable from any thread. */
+    /** How often this node had no voters for a Paxos round, or no vote in one. Callable from any thread. */
     public long refusals() {
         return refusals.sum();
     }
@@ -166,29 +176,29 @@ public final class VoterMonitor {
                 host.moves().readiness());
     }
 
-    /** This node lost data, and with them its vote. */
+    /** Notes that this node has lost data, and with it its vote. */
     public void lost() {
         file.lose();
     }
 
-    /** Completes when the next start cannot take this node for the voter that it was before a loss. */
+    /** Completes when the next start can no longer mistake this node for the voter that it was before the loss. */
     public Future<Void> saveLoss() {
         return file.saveLoss();
     }
 
-    /** Begins nothing new. */
+    /** Stops the transfers, and starts no new work. */
     public void stop() {
         stopped = true;
         transfers.values().forEach(ReservedKeyTransfer::stop);
     }
 
-    /** To be called twice a second: what failed is tried again. */
+    /** Retries what has failed. Call this twice a second. */
     public void beat() {
         long quiet = ++beats - Math.max(newsBeat, refusalBeat);
         if (takesPart() && (quiet <= EAGER_BEATS || beats % SLOW_BEATS == 0)) {
             Topology topology = host.topology();
             StatusTally tally = exchange.tally(report());
-            // A node that has left still takes clients' requests, and nobody tells it of later lists.
+            // A departed node still accepts client requests, but no other node tells it of later lists.
             boolean curious = !tally.isAtRest() || !topology.isMember(host.id());
             exchange.askAgain(node -> topology.isNode(node) ? curious || !tally.answers(node) : quiet <= PATIENT_BEATS);
             transfers.values().forEach(ReservedKeyTransfer::tryAgain);
@@ -196,7 +206,7 @@ public final class VoterMonitor {
         advance();
     }
 
-    /** To be called when something has changed that the {@link Host} tells. */
+    /** Schedules the next step. Call this when anything that the {@link Host} provides has changed. */
     public void advance() {
         if (!stepDue && !stopped && host.levelReached()) {
             stepDue = true;
@@ -244,7 +254,7 @@ public final class VoterMonitor {
         }
     }
 
-    /** The other members, the joining nodes, and the voters that may still have to vote or to give keys. */
+    /** The other members, the joining nodes, and the voters that may still have to vote or to deliver keys. */
     private Set<String> others(Report own) {
         Set<String> nodes = new TreeSet<>(host.topology().nodeIds());
         own.lists().lists().forEach(list -> nodes.addAll(list.ids()));
@@ -272,7 +282,7 @@ public final class VoterMonitor {
             file.learn(tally.lists().asSettled());
         } else if (!electing && nextList(tally) != null) {
             electing = true;
-            // Proposers that begin together refuse each other, so all but one wait a moment.
+            // Proposers that start together preempt each other, so all but one wait briefly.
             boolean leads = failedElections == 0
                     && (host.moves().isAsked()
                             || tally.supporters().get(0).equals(tally.own().voter()));
@@ -326,7 +336,7 @@ public final class VoterMonitor {
         }
     }
 
-    /** The refusal of a round, which says what is waited for. */
+    /** Counts and builds the refusal of a Paxos round, which explains what is awaited. */
     KvorumException refuse(String what) {
         refusals.increment();
         refusalBeat = beats;
@@ -336,7 +346,10 @@ public final class VoterMonitor {
         return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + why);
     }
 
-    /** Adds the remedy to any 503 or 504 of a key whose voters are lost. Most requests of a busy key time out in a queue, and see no vote. */
+    /**
+     * Adds the remedy to any 503 or 504 for a key whose voters are lost. Most requests for a busy key time out in a
+     * queue, and never see a vote.
+     */
     Throwable explained(String key, Throwable failure) {
         return failure instanceof KvorumException refusal
                         && (refusal.code().status() == 503 || refusal.code() == FailureCode.OUTCOME_UNKNOWN)
@@ -346,7 +359,10 @@ public final class VoterMonitor {
                 : failure;
     }
 
-    /** Yields the node's answer once its lists are learnt, as far as the disk takes them; null when it gives none. */
+    /**
+     * Exchanges reports with a node. Yields its response once its lists are saved, or saving them has failed; null if
+     * it does not respond.
+     */
     private Future<Report> exchange(String node, Report own) {
         return ports.exchange(node, own)
                 .otherwiseEmpty()
@@ -356,14 +372,14 @@ public final class VoterMonitor {
     }
 
     /**
-     * A node that is no member may belong to another cluster of the same name by now. It can tell how this node's lists go on, but
-     * cannot replace them.
+     * Learns the lists in another node's report. A node that is not a member may by now belong to another cluster with
+     * the same name, so it can extend this node's lists but cannot replace them.
      */
     private Future<VoterState> learn(Report theirs) {
         Topology topology = host.topology();
         String node = theirs.voter().id();
-        // No list names a joining node before its move, so it follows the
-        // first member where that has founded another one.
+        // No list names a joining node before its move, so the node follows the first member if that member has founded
+        // a different list.
         if (topology.hasApplied(host.id())
                 && !topology.isReplica(host.id())
                 && topology.memberIds().indexOf(node) == 0
@@ -376,7 +392,7 @@ public final class VoterMonitor {
         return file.learn(counts ? theirs.lists() : VoterLists.NONE);
     }
 
-    /** Answers another node's report with this one's; with null while this node cannot take part. */
+    /** Responds to another node's report with this node's report, or with null while this node cannot take part. */
     public Future<Report> hear(Report theirs) {
         if (!takesPart()) {
             advance();
@@ -389,7 +405,7 @@ public final class VoterMonitor {
         });
     }
 
-    /** Answers a step of an election; with null while this node cannot take part. */
+    /** Responds to a prepare or accept request of an election, or with null while this node cannot take part. */
     public Future<ElectionReply> consider(ElectionRequest request) {
         return takesPart()
                 ? election.consider(request)
@@ -398,7 +414,7 @@ public final class VoterMonitor {
                 : Future.succeededFuture();
     }
 
-    /** Whether this node's reserved keys count for the one who asks so. */
+    /** Whether this node counts as a source of reserved keys for the given request. */
     public boolean gives(Pull pull) {
         return takesPart()
                 && state().voter().equals(pull.from())
@@ -406,9 +422,11 @@ public final class VoterMonitor {
     }
 
     /**
-     * Makes the members the voters without an election: an operator has declared that no other node will ever run with its data.
+     * Makes the members the voters without an election, because an operator has declared that no other node will ever
+     * run with its data again.
      *
-     * @return completes when the list is on this node's disk; fails, with nothing changed, unless all members answer
+     * @return completes when the list is on this node's disk. Fails without changing anything unless all members
+     *     respond
      */
     public Future<Void> confirm() {
         if (!takesPart()) {

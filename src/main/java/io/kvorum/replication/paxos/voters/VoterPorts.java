@@ -11,29 +11,35 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** The world as the voter lists of one node see it. Another node that cannot take part at present answers null. */
+/**
+ * The ports that one node's voter lists use to reach the disk and the other nodes. A node that currently cannot take
+ * part responds with null.
+ */
 public interface VoterPorts {
     /** Completes when the state is on disk. */
     Future<Void> save(VoterState state);
 
-    /** Removes the reserved keys of this node, but for plain writes; completes when no crash can bring them back. */
+    /** Removes this node's reserved keys, except for plain writes. Completes when no crash can bring them back. */
     Future<Void> discardReservedKeys();
 
-    /** Merges records whatever this node has promised; completes when they are on disk. */
+    /** Merges records regardless of this node's promises, and completes when they are on disk. */
     Future<Void> receive(List<Record> records);
 
-    /** Asks a node, which may have left. */
+    /** Exchanges reports with a node, which may have left the cluster. */
     Future<Report> exchange(String node, Report own);
 
-    /** Asks the voter that the request names. */
+    /** Sends a prepare or accept request to the voter that it names. */
     Future<ElectionReply> propose(ElectionRequest request);
 
-    /** Asks the voter that the pull names. */
+    /** Requests a page of reserved keys from the voter that the pull names. */
     Future<TransferPage> pull(Pull pull);
 
-    /** Another voter list is in force. */
+    /** Reports that a new voter list has taken effect. */
     void changed(VoterLists lists);
 
-    /** Requests are refused or voters are lost, and that will not pass by itself; told once for each reason. */
+    /**
+     * Reports that requests are being refused or voters are lost, and that this will not resolve itself. Called once
+     * for each reason.
+     */
     void stalled(String reason);
 }
