@@ -6,27 +6,27 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.RequestOptions;
 
-/** Finds the connection for a call: a plain one, or one with TLS. Used on the coordinator's event loop. */
+/** A source of connections to peers, with or without TLS. Used on the coordinator's event loop. */
 public interface Dialer {
-    /** For a node without TLS. */
+    /** The dialer of a node without TLS. */
     Dialer PLAIN = (client, options, node) -> client.request(options);
 
     /**
-     * A request of which nothing is sent yet.
+     * Obtains a connection and opens a request on it, without sending anything yet.
      *
-     * @param node who must be there; null for any node
+     * @param node the id of the node expected at the address; null to accept any node
      */
     Future<HttpClientRequest> dial(HttpClient client, RequestOptions options, String node);
 
-    /** Hears that a peer refused a plain call for being plain; yields whether the next one will not be. */
+    /** Reports that a peer refused a call for lack of TLS, and returns whether the next call will use TLS. */
     default boolean turnToTls() {
         return false;
     }
 
     /**
-     * Whether the peer of a connection has shown the certificate of this node.
+     * Whether the peer on a connection has presented a certificate for the given node.
      *
-     * @param node null for any node
+     * @param node the id of the expected node; null to accept any node
      */
     default boolean isCertified(HttpConnection connection, String node) {
         return false;

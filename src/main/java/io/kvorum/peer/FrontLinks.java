@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A front loop's links to the other nodes: lanes and connections of its own, to the peers that {@link Peers} knows. An answer that tells
- * nothing new stays on this loop. Any other counts only when the home loop has learnt from it. Used on one loop, but for {@link #waiting}.
+ * A front loop's own batchers and connections to the peers that {@link Peers} knows. A response that carries no new
+ * members, incarnations or levels is handled entirely on the front loop. Any other response counts only after the home
+ * loop has applied what it carries. Used on one loop, except for {@link #waiting}.
  */
 public final class FrontLinks {
     private final Peers peers;
@@ -26,7 +27,7 @@ public final class FrontLinks {
     private final PeerHttp http;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
-    /** Messages to the home loop, which takes them in their order. */
+    /** The messages that a front loop sends to the home loop, which handles them in order. */
     public interface Home {
         /** See {@link Peers#observe}. */
         void observe(String address, Wire.Reply reply);
@@ -35,14 +36,14 @@ public final class FrontLinks {
         Future<Void> learnt(String address, Wire.Reply reply);
     }
 
-    /** What the home loop has published. Each may be asked from any thread. */
+    /** The cluster state that the home loop has published. Each supplier may be called from any thread. */
     public record Known(Supplier<Topology> topology, Supplier<Incarnations> incarnations, Supplier<Levels> levels) {}
 
     /**
-     * Wires a front loop.
+     * Creates the links of one front loop.
      *
-     * @param wire of this loop
-     * @param soon runs a task when this loop has dealt with what has arrived by now
+     * @param wire the front loop's own transport
+     * @param soon runs a task after the front loop has handled the events that have already arrived
      */
     public FrontLinks(
             Peers peers, Home home, Known known, Wire wire, Clock clock, Consumer<Runnable> soon, Entropy entropy) {
@@ -55,7 +56,7 @@ public final class FrontLinks {
                 wire, peers.settings(), known.topology(), known.incarnations(), known.levels(), entropy, this::observe);
     }
 
-    /** Empty when the node is no member any more. */
+    /** Returns this loop's link to a node, or empty if the node is no longer a member. */
     Optional<PeerLink> link(String node) {
         PeerLink atHome = peers.link(node).orElse(null);
         if (atHome == null) {
@@ -70,7 +71,7 @@ public final class FrontLinks {
         return Optional.of(link);
     }
 
-    /** Items that wait to be sent, over all peers. Callable from any thread. */
+    /** The number of items waiting to be sent, over all peers. Callable from any thread. */
     public int waiting() {
         return links.values().stream().mapToInt(PeerLink::waiting).sum();
     }
@@ -82,7 +83,7 @@ public final class FrontLinks {
     }
 
     private Future<Void> learnt(String address, Wire.Reply reply) {
-        // In this order: the home loop publishes what it hears before that is on disk.
+        // The order of the two checks matters: the home loop publishes new information before it is on disk.
         return isNews(reply) || peers.isLearning() ? home.learnt(address, reply) : Future.succeededFuture();
     }
 

@@ -29,13 +29,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Calls over HTTP: those of discovery by Vert.x Web Client, all others by the core client below it. A forwarded write keeps its
- * connection while the peer waits for other replicas, so forwards have connections of their own: what the peer answers by itself never
- * waits for them.
+ * The HTTP transport between nodes. Discovery calls use Vert.x Web Client, and all other calls use the core client
+ * beneath it. A forwarded write holds its connection while the peer waits for other replicas, so forwarded writes have
+ * their own connection pool. Calls that the peer answers by itself therefore never wait behind them.
  */
 public final class HttpWire implements Wire, AutoCloseable {
     private static final int OK = 200;
-    /** Far more than any member list takes. Whoever answers at a configured address need not be a node. */
+    /**
+     * The limit on a discovery response, far above any member list. The server at a configured address may not be a
+     * node.
+     */
     private static final int MAX_DISCOVERY_BYTES = 16 << 20;
 
     private final HttpClient client;
@@ -45,12 +48,12 @@ public final class HttpWire implements Wire, AutoCloseable {
     private final Clock clock;
 
     /**
-     * Closes both clients when it is closed.
+     * Creates a transport that owns both clients, and closes them when it is closed.
      *
-     * @param client for calls that the peer answers by itself, so that connections come free again soon
+     * @param client for calls that the peer answers by itself, whose connections are soon free again
      * @param forwards for forwarded writes
-     * @param names finds out where the peers' names lead: not the clients, whose way is up to the application that made
-     *     Vert.x
+     * @param names resolves the peers' host names. The clients' own resolver is not used, because the application that
+     *     created Vert.x controls it
      */
     public HttpWire(
             HttpClient client, HttpClient forwards, Dialer dialer, Names names, Clock clock, Scheduler scheduler) {
@@ -61,7 +64,7 @@ public final class HttpWire implements Wire, AutoCloseable {
         this.clock = clock;
     }
 
-    /** Without TLS. */
+    /** Creates a transport without TLS. */
     public HttpWire(HttpClient client, HttpClient forwards, Names names, Clock clock, Scheduler scheduler) {
         this(client, forwards, Dialer.PLAIN, names, clock, scheduler);
     }
@@ -101,7 +104,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     }
 
     private Future<Reply> byWebClient(Call call, RequestOptions options) {
-        // Web Client's answer does not tell its connection, which may be closed by the time the body is there.
+        // Web Client's response does not expose its connection, which may be closed by the time the body has arrived.
         AtomicBoolean isCertified = new AtomicBoolean();
         Function<RequestOptions, Future<HttpClientRequest>> connect = asked -> connect(call, asked)
                 .onSuccess(request -> request.response().onSuccess(response -> {
@@ -126,7 +129,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                 response.request().connection(), call.headers().get(InternalHeaders.RECEIVER));
     }
 
-    /** A request with the call's headers, of which nothing is sent yet. */
+    /** Opens a request with the call's headers, without sending anything yet. */
     private Future<HttpClientRequest> connect(Call call, RequestOptions options) {
         boolean forward = PeerCalls.isForward(call.path());
         return connect(call, options, forward ? forwards : client)
@@ -142,8 +145,9 @@ public final class HttpWire implements Wire, AutoCloseable {
     }
 
     /**
-     * Several nodes may have one name, as the pods of a headless service do, and this node may be among them. Whoever asks any of
-     * them means one that can help; a new one has nothing to tell and answers 204.
+     * Whether the response came from the intended node. Several nodes may share a host name, as the pods of a headless
+     * service do, and this node may be one of them. A call that names no receiver is meant for any node that can help,
+     * which excludes a new node: it has nothing to report and responds with 204.
      */
     private static boolean isWhoWasMeant(Call call, HttpClientResponse response) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
@@ -161,7 +165,7 @@ public final class HttpWire implements Wire, AutoCloseable {
                 .compose(found -> connect(options, through, node, found, deadlineNanos));
     }
 
-    /** Takes a connection to the first of the addresses where there is one; each may take an even share of the time. */
+    /** Tries the addresses in order until one connects. Each attempt gets an equal share of the remaining time. */
     private Future<HttpClientRequest> connect(
             RequestOptions options, HttpClient through, String node, List<String> found, long deadlineNanos) {
         String address = found.get(0);
@@ -177,7 +181,10 @@ public final class HttpWire implements Wire, AutoCloseable {
         });
     }
 
-    /** Timers still make calls while the node stops, and a closed client throws. */
+    /**
+     * Turns the exception of a closed client into a failed future, because timers still make calls while the node
+     * stops.
+     */
     private Future<HttpClientRequest> dial(HttpClient through, RequestOptions options, String node) {
         try {
             return dialer.dial(through, options, node);
@@ -186,18 +193,21 @@ public final class HttpWire implements Wire, AutoCloseable {
         }
     }
 
-    /** Why a call was not sent: without a connection in time nothing was, and that is certain. */
+    /** Translates a timeout while waiting for a connection into a definite failure, because nothing was sent. */
     private static Throwable unsent(Throwable failure, boolean forward) {
         if (!(failure instanceof TimeoutException)) {
             return failure;
         }
         return forward
                 ? new ConnectionPoolTooBusyException(failure.getMessage())
-                // Its connections come free again soon, so it is the peer that takes no new one.
+                // This pool's connections are soon free again, so the cause is a peer that accepts no new connection.
                 : new ConnectTimeoutException(failure.getMessage());
     }
 
-    /** An IPv6 literal keeps its brackets: the Host header is made of it, and without them nobody can read that. */
+    /**
+     * Splits an address into host and port. An IPv6 literal keeps its brackets, or the Host header built from it would
+     * be unparsable.
+     */
     static HostAndPort target(String address) {
         int colon = address.lastIndexOf(':');
         return HostAndPort.create(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

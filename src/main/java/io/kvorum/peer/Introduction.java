@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the member at {@code cluster.join} where this node is. All may have moved since they last spoke, and then this address
- * is the only one that leads to anybody. Used on the coordinator's loop.
+ * The announcement of this node's address to the seed at {@code cluster.join}. All members may have changed their
+ * addresses since they were last in contact, and the seed's address is then the only one that reaches any of them. Used
+ * on the coordinator's loop.
  */
 public final class Introduction {
     private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
@@ -17,13 +18,16 @@ public final class Introduction {
     private final Peers peers;
     private Future<Void> told = Future.succeededFuture();
 
-    /** @param address null when the configuration names none */
+    /** @param address the seed's address; null if none is configured */
     public Introduction(String address, Peers peers) {
         this.address = address;
         this.peers = peers;
     }
 
-    /** To be awaited before this node serves clients; fails when the member refuses it, not when it is down. */
+    /**
+     * Makes the first announcement, to be awaited before serving clients. Fails if the seed refuses this node, but not
+     * if the seed is down.
+     */
     public Future<Void> first() {
         if (address == null) {
             return told;
@@ -40,14 +44,14 @@ public final class Introduction {
         });
     }
 
-    /** To be called now and then. */
+    /** Repeats the announcement if no member is reachable. To be called periodically. */
     public void again() {
         if (address != null && told.isComplete() && !peers.reachesAnybody()) {
             told = peers.tell(address);
         }
     }
 
-    /** Whether asking again cannot help. */
+    /** Whether the failure is a refusal that a retry cannot fix. */
     public static boolean isRefusal(Throwable failure) {
         return !(failure instanceof KvorumException known)
                 || !(known.code().retryable() || known.code() == FailureCode.OUTCOME_UNKNOWN);

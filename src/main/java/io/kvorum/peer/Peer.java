@@ -15,19 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another node as this one knows it: where it is, and what all calls to it tell of its health. There is one for each node,
- * whatever number of links lead there. Callable from any thread.
+ * This node's view of another node: its address, and the failure detector state that all calls to it feed. There is one
+ * instance for each node, shared by the links of all loops. Callable from any thread.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
-    /** Nodes of a cluster are started one after another, and by hand. */
+    /**
+     * How long a peer that has never responded is presumed to be not yet started. Operators start nodes one by one, and
+     * by hand.
+     */
     private static final long FIRST_CONTACT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** What a node that has not started yet gives to see; others know this node, and refuse it. */
+    /**
+     * The failures expected of a node that has not started yet. Any other failure means that the peer is running and
+     * refuses this node.
+     */
     private static final Set<FailureCode> MEANING_SILENT =
             EnumSet.of(FailureCode.UNAVAILABLE, FailureCode.OUTCOME_UNKNOWN, FailureCode.NOT_READY);
 
-    /** For so long after its start a node may be slow or not ready, and yet about to answer. */
+    /** How long after its start a node may be slow or not ready, and still be about to respond. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final String node;
@@ -35,24 +41,27 @@ final class Peer {
     private final Clock clock;
     private final long sinceNanos;
     private volatile String address;
-    /** Whether the log says that the peer is down. */
+    /** Whether the current outage has been logged. */
     private boolean reported;
 
     private volatile boolean answers;
-    /** The {@link Sickness#HEADER} of its last successful response; null without one. */
+    /** The {@link Sickness#HEADER} of the peer's last successful response; null if that response had none. */
     private volatile String sickness;
 
     private volatile boolean isLeftToPings;
 
-    /** When this node learnt of the peer, or of its latest start. */
+    /** When this node learned of the peer, or of the peer's latest start. */
     private long startedNanos;
 
-    /** Null while no call has failed. */
+    /** The most recent failed call; null until a call has failed. */
     private FailedCall lastFailed;
 
     /**
-     * @param wasSlow whether the failure took a good part of a timeout to show
-     * @param metProxy whether something else takes the calls at the peer's address, and fails them with an unknown outcome
+     * A call that failed in a way that counts against the peer's health.
+     *
+     * @param wasSlow whether the call took a large part of a timeout to fail
+     * @param metProxy whether a proxy or another server accepts calls at the peer's address, and fails them with an
+     *     unknown outcome
      */
     record FailedCall(KvorumException why, long beganNanos, boolean wasSlow, boolean metProxy) {}
 
@@ -86,7 +95,7 @@ final class Peer {
         return health.allowsCall(clock.nanoTime());
     }
 
-    /** Why no call may go to it. */
+    /** The failure for a call that is not sent because the peer is down. */
     synchronized KvorumException down() {
         long failures = health.consecutiveFailures();
         return new KvorumException(
@@ -121,14 +130,18 @@ final class Peer {
         return sickness != null;
     }
 
-    /** Whether the peer has answered some call in this much time, and did not call itself sick. */
+    /**
+     * Whether the peer has responded within the given time, has failed no call since, and does not report itself sick.
+     */
     synchronized boolean wasHealthyWithin(long millis) {
         return answers
                 && !isSick()
                 && clock.nanoTime() - health.lastContactNanos().orElseThrow() < TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** If the peer is down and silent, no request is used to probe it until it answers again. */
+    /**
+     * If the peer is down and fails calls slowly or through a proxy, only pings may probe it until it responds again.
+     */
     synchronized void leaveToPings() {
         isLeftToPings = !health.reachable() && (lastFailed.wasSlow() || lastFailed.metProxy());
     }
@@ -142,8 +155,9 @@ final class Peer {
     }
 
     /**
-     * Whether a request that arrived at this time should wait for another call. A refused connection is cheap to try again. A silent peer
-     * would cost every request a timeout, so it is awaited only shortly after its start or this node's.
+     * Whether a request that arrived at the given time should wait for another call to the peer. A refused connection
+     * is cheap to retry. An unresponsive peer would cost every request a timeout, so it is awaited only shortly after
+     * its own start or this node's.
      */
     synchronized boolean mayBeUp(long arrivedNanos) {
         if (health.reachable()) {
@@ -158,9 +172,9 @@ final class Peer {
     }
 
     /**
-     * Makes a call whose missing answer is a reason to suspect the peer.
+     * Makes a call that the failure detector tracks: an overdue response is a reason to suspect the peer.
      *
-     * @param measured whether its duration says how soon the peer usually answers
+     * @param measured whether the call's duration is a sample of the peer's usual response time
      */
     <A> Future<A> awaiting(boolean measured, Supplier<Future<A>> call) {
         long began = clock.nanoTime();
@@ -192,7 +206,8 @@ final class Peer {
     synchronized void failed(FailedCall call, String reason) {
         answers = false;
         lastFailed = call;
-        // A closed port refuses a request that probes it definitely. A proxy would leave each such write in doubt.
+        // A request that probes a closed port fails definitely, but behind a proxy each such write would be left in
+        // doubt.
         isLeftToPings |= call.metProxy();
         KvorumException why = call.why();
         long now = clock.nanoTime();
@@ -213,7 +228,7 @@ final class Peer {
                 && MEANING_SILENT.contains(why.code());
     }
 
-    /** Whether the last call succeeded. While it did not, pings find out whether the peer is back. */
+    /** Whether the last call succeeded. If it did not, pings detect when the peer is back. */
     boolean reachable() {
         return health.reachable();
     }

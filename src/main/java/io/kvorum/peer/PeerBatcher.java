@@ -13,18 +13,19 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Smart batching towards one peer: at most two calls are in flight, only one when it carries many items, and whatever
- * arrives meanwhile, or in the same moment, goes into the next one. Under light load every item leaves at once, under heavy
- * load a call carries hundreds, for then a call costs more than the wait for it. Used on one loop, but for {@link #waiting}.
+ * A queue that combines items for one peer into batched calls ("smart batching"). At most two calls are in flight, or
+ * only one if it carries many items. Items that arrive meanwhile, or in the same loop turn, go into the next call.
+ * Under light load every item leaves at once. Under heavy load a call carries hundreds of items, because an extra call
+ * then costs more than the wait. Used on one loop, except for {@link #waiting}.
  *
- * @param <I> what is sent
- * @param <O> what comes back for each item
+ * @param <I> the type of an item
+ * @param <O> the result for each item
  */
 final class PeerBatcher<I, O> {
     private static final int MAX_IN_FLIGHT = 2;
-    /** A call with more items than these is the only one in flight. */
+    /** While a call with more items than this is in flight, no further call starts. */
     private static final int FEW_ITEMS = 8;
-    /** Beyond so many full batches of backlog an item is refused instead of queued. */
+    /** The maximum backlog, in full batches. Further items are refused instead of queued. */
     private static final int MAX_WAITING_BATCHES = 8;
 
     private final Call<I, O> call;
@@ -38,7 +39,7 @@ final class PeerBatcher<I, O> {
     private int inFlight;
     private int largeInFlight;
     private boolean sendDue;
-    /** The length of the queue as scrapes of the metrics see it: the queue's own is not for other threads. */
+    /** A copy of the queue's length for metrics scrapes, because the queue itself is not thread-safe. */
     private volatile int shownWaiting;
 
     /** One call that carries a batch. */
@@ -47,8 +48,8 @@ final class PeerBatcher<I, O> {
         /**
          * Sends a batch.
          *
-         * @param timeoutMillis how long the items may still take
-         * @return one Future for each item, in order; or a failure that holds for all of them
+         * @param timeoutMillis the time left until the latest deadline among the items
+         * @return one future for each item, in order; or a failure that applies to all items
          */
         Future<List<Future<O>>> send(List<I> items, long timeoutMillis);
     }
@@ -56,10 +57,10 @@ final class PeerBatcher<I, O> {
     private record Entry<I, O>(I item, int bytes, long deadlineNanos, Promise<O> promise) {}
 
     /**
-     * @param weigher bytes that an item takes in a body
-     * @param soon runs a task when the loop has dealt with what has arrived by now
-     * @param maxItems items in one call
-     * @param maxBytes bytes in one call; a single larger item travels alone
+     * @param weigher returns an item's size in a request body, in bytes
+     * @param soon runs a task after the loop has handled the events that have already arrived
+     * @param maxItems the maximum number of items in one call
+     * @param maxBytes the maximum size of one call; a single larger item is sent alone
      */
     PeerBatcher(
             Call<I, O> call,
@@ -165,7 +166,10 @@ final class PeerBatcher<I, O> {
         });
     }
 
-    /** A call that throws must end like one that fails, or nothing would ever be sent again. */
+    /**
+     * Sends a batch, and turns an exception into a failed future. Otherwise the call would stay in flight and block the
+     * queue forever.
+     */
     private Future<List<Future<O>>> sent(List<I> items, long timeoutMillis) {
         try {
             return call.send(items, timeoutMillis);
@@ -174,7 +178,7 @@ final class PeerBatcher<I, O> {
         }
     }
 
-    /** Fails everything that has not been sent; nothing of it can have been applied. */
+    /** Fails all unsent items. None of them can have been applied. */
     void failWaiting(KvorumException failure) {
         while (!waiting.isEmpty()) {
             waiting.remove().promise().fail(failure);
@@ -183,7 +187,7 @@ final class PeerBatcher<I, O> {
         shownWaiting = 0;
     }
 
-    /** Items that are not sent yet. Callable from any thread. */
+    /** The number of unsent items. Callable from any thread. */
     int waiting() {
         return shownWaiting;
     }

@@ -27,8 +27,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * One call to a node: the headers that every internal call carries, and what its failure means. A call that found
- * nobody at the address was certainly not applied; one that was sent and not answered may have been.
+ * The HTTP conventions of calls between nodes: adds the headers that every internal call carries, and classifies
+ * failures. A call that reached no server was definitely not applied. A call that was sent but got no response may have
+ * been applied.
  */
 final class PeerHttp {
     private static final Set<FailureCode> MEANING_ABSENT =
@@ -45,7 +46,7 @@ final class PeerHttp {
     private final Supplier<Incarnations> incarnations;
     private final Supplier<Levels> levels;
     private final BiConsumer<String, Wire.Reply> observer;
-    /** Differs from that of every other process. */
+    /** The prefix of this process's call ids, which differs from that of every other process. */
     private final String callPrefix;
 
     private final String placement;
@@ -53,9 +54,9 @@ final class PeerHttp {
     private long calls;
 
     /**
-     * @param topology the topology in force, which the headers tell
-     * @param observer sees every answer of a node, whatever its status, and where it came from, for what its headers tell of the peer's
-     *     topology
+     * @param topology the current topology, which the headers describe
+     * @param observer receives every response from a node, whatever its status, with the address that it came from,
+     *     because its headers describe the peer's topology
      */
     PeerHttp(
             Wire wire,
@@ -75,21 +76,24 @@ final class PeerHttp {
         this.callPrefix = settings.self() + "-" + Long.toHexString(entropy.nextLong()) + "-";
     }
 
-    /** As {@link #call}, and yields the answer of whoever is there. */
+    /** Like {@link #call}, but decodes the response, without checking which node sent it. */
     <Q, A> Future<A> ask(PeerCall<Q, A> call, Q question, String node, String address, long timeoutMillis) {
         return call(call, question, node, address, timeoutMillis).map(reply -> answer(call, question, reply));
     }
 
     /**
-     * Makes one call; fails with what the problem+json says when the status is not 2xx.
+     * Makes one call. If the status is not 2xx, fails with the error in the response's problem document.
      *
-     * @param node who is expected at the address, null when that is not known
+     * @param node the id of the node expected at the address; null if unknown
      */
     <Q> Future<Wire.Reply> call(PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
         return send(call, question, address, headers(node, timeoutMillis), timeoutMillis);
     }
 
-    /** As {@link #call}, but the node answers by its own member list: it is not told where to fetch the sender's. */
+    /**
+     * Like {@link #call}, but omits the sender's address, so the peer cannot fetch the sender's member list and
+     * responds by its own.
+     */
     <Q> Future<Wire.Reply> callWithoutCatchUp(
             PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
         Map<String, String> headers = headers(node, timeoutMillis);
@@ -115,7 +119,7 @@ final class PeerHttp {
                     if (isTurnedAway(reply)) {
                         return Future.failedFuture(new ConnectException("it " + denial(reply)));
                     }
-                    // What a node of another cluster says of itself is no news of this one.
+                    // The headers from a node of another cluster say nothing about this cluster.
                     if (reply.status() != FailureCode.FOREIGN_CLUSTER.status()) {
                         observer.accept(address, reply);
                     }
@@ -124,8 +128,9 @@ final class PeerHttp {
     }
 
     /**
-     * A member that was down when the others founded the cluster may speak less than they use. It counts as down until it is
-     * upgraded, so that it gets no records and no vote. A node that has left may still hand over its keys.
+     * Rejects the response of a member that does not support the level in use, which can happen if it was down when the
+     * others founded the cluster. The member counts as down until it is upgraded, so it gets no records and no vote. A
+     * node that has left is exempt, so that it can still hand over its keys.
      */
     private Future<Wire.Reply> requireLevelInUse(Wire.Reply reply) {
         String node = reply.header(InternalHeaders.NODE);
@@ -168,8 +173,9 @@ final class PeerHttp {
     }
 
     /**
-     * Whether a node wrote the reply, and not a proxy in its place. A node refuses only with a problem document of its own, sometimes
-     * before it has named itself. A success names the node, and never the cluster, as a reply does that echoes the call's headers.
+     * Whether the reply was written by a node, and not by a proxy. A node's error response is always its own problem
+     * document, but may lack the node header. A node's successful response names the node and never the cluster, unlike
+     * a reply that merely echoes the call's headers.
      */
     static boolean isFromNode(Wire.Reply reply) {
         return reply.status() / 100 == 2
@@ -177,12 +183,15 @@ final class PeerHttp {
                 : ownProblem(reply) != null;
     }
 
-    /** Whether the other did not let this node in. That is as if it were down, and no refusal for this node's clients to hear. */
+    /**
+     * Whether the peer denied this node access. The peer then counts as down, and the denial is not passed on to this
+     * node's clients.
+     */
     static boolean isTurnedAway(Wire.Reply reply) {
         return reply.status() / 100 == 4 && AT_THE_DOOR.contains(problem(reply).code());
     }
 
-    /** Why the other node did not let this one in, as the rest of a sentence whose subject is the other node. */
+    /** Explains why the peer denied this node access, as the rest of a sentence whose subject is the peer. */
     static String denial(Wire.Reply reply) {
         KvorumException problem = problem(reply);
         return problem.code() == FailureCode.TLS_REQUIRED
@@ -199,7 +208,10 @@ final class PeerHttp {
                         "Unexpected HTTP " + response.status() + " response, possibly from a proxy");
     }
 
-    /** Null unless the body is a node's problem document. The errors of proxies have codes such as "unavailable" too. */
+    /**
+     * Parses a node's problem document, or returns null for any other body. The type is checked because proxies use
+     * codes such as "unavailable" too.
+     */
     private static KvorumException ownProblem(Wire.Reply response) {
         try {
             JsonObject problem = new JsonObject(response.body());
@@ -215,7 +227,7 @@ final class PeerHttp {
         }
     }
 
-    /** What a reply says; throws {@link KvorumException} when it is not readable. */
+    /** Decodes a reply; throws {@link KvorumException} if it is malformed. */
     static <Q, A> A answer(PeerCall<Q, A> call, Q question, Wire.Reply reply) {
         try {
             return call.answer().read(question, reply.body());
@@ -227,8 +239,9 @@ final class PeerHttp {
     }
 
     /**
-     * The answer, if it is this node's. An address can come to lead to another node, after restarts with a name that is still
-     * cached for example. Counting what that one says as this one's would count one replica twice.
+     * Accepts a response only if it comes from the given node. An address can come to point to another node, for
+     * example through a cached host name after restarts. Crediting that node's response to the intended node would
+     * count one replica twice.
      */
     static Future<Wire.Reply> from(String node, Wire.Reply response) {
         String answering = response.header(InternalHeaders.NODE);
@@ -238,15 +251,15 @@ final class PeerHttp {
                         new UnusableReplyException("a different node (" + answering + ") answered at that address"));
     }
 
-    /** What a failed call means for what it carried. */
+    /** Translates a failed call into a failure whose code says whether the call may have been applied. */
     KvorumException explained(String node, String address, Throwable failure) {
         return explained("Node " + node + " at " + address, failure);
     }
 
     /**
-     * The same.
+     * Translates a failed call into a failure whose code says whether the call may have been applied.
      *
-     * @param where begins the sentence
+     * @param where names the peer, as the subject of the message
      */
     static KvorumException explained(String where, Throwable failure) {
         if (failure instanceof KvorumException known) {
@@ -273,10 +286,11 @@ final class PeerHttp {
     }
 
     /**
-     * Whether the failure speaks against the peer's life rather than against the request: a peer that answered itself is there,
-     * whatever it answered, unless it says itself that it is starting or stopping, another node, or not of this cluster.
+     * Whether a failure is a sign that the peer is down, rather than a problem with the request. A peer that responded
+     * is up, whatever the status, unless the response says that it is starting or stopping, is a different node, or
+     * belongs to another cluster.
      *
-     * @param failure as {@link #call} gave it
+     * @param failure the failure as {@link #call} reported it
      */
     static boolean meansDown(Throwable failure) {
         return failure instanceof KvorumException answered

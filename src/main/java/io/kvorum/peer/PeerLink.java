@@ -25,23 +25,28 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** The calls of one loop to a peer. */
+/**
+ * One event loop's link to a peer. It batches calls by kind, and reports their outcomes to the peer's failure detector.
+ */
 final class PeerLink {
     private final Peer peer;
     private final PeerHttp http;
     private final Clock clock;
     private final BiFunction<String, Wire.Reply, Future<Void>> learnt;
-    /** A call that had less time says nothing against the peer when it runs out: its items had waited for others. */
+    /**
+     * The minimum timeout whose expiry counts against the peer. A call with less time lost the rest while its items
+     * were queued.
+     */
     private final long fairMillis;
 
     private final PeerBatcher<Record, Void> stores;
-    /** A megabyte on its way must not hold up what is small. */
+    /** A separate batcher for large records, so that a megabyte in transit does not delay small records. */
     private final PeerBatcher<Record, Void> largeStores;
 
     private final PeerBatcher<FetchCodec.Asked, Record> fetches;
     private final PeerBatcher<Step, Vote> steps;
     private final PeerBatcher<Step, Vote> largeSteps;
-    /** A look needs no disk, and must not wait behind steps that do. */
+    /** A separate batcher for Paxos reads, which need no disk write and must not wait behind steps that do. */
     private final PeerBatcher<Step, Vote> looks;
 
     private final long timeoutMillis;
@@ -49,9 +54,9 @@ final class PeerLink {
     private long nextRecheckNanos;
 
     /**
-     * @param soon runs a task when the loop has dealt with what has arrived by now
-     * @param learnt completes when this node knows what an answer from an address told of the topology; fails when it could not
-     *     learn that
+     * @param soon runs a task after the loop has handled the events that have already arrived
+     * @param learnt completes when this node has learned the topology that a response from an address announced; fails
+     *     if it could not
      */
     PeerLink(
             Peer peer,
@@ -106,10 +111,10 @@ final class PeerLink {
         return ifAdmitted(() -> batcher.submit(record, deadlineNanos));
     }
 
-    /** @param held what this node holds of the key, null when it holds nothing */
+    /** @param held this node's own version of the key; null if it has none */
     Future<Record> fetch(String key, Replicas.Held held, long deadlineNanos) {
         return ifAdmitted(() -> fetches.submit(new FetchCodec.Asked(key, held), deadlineNanos))
-                // Each answer has at least one record, so asking again comes to an end.
+                // Every response contains at least one record, so these retries terminate.
                 .recover(failure ->
                         failure == FetchCodec.PUT_OFF ? fetch(key, held, deadlineNanos) : Future.failedFuture(failure));
     }
@@ -125,21 +130,21 @@ final class PeerLink {
         return peer.awaiting(false, () -> ask(PeerCalls.COORDINATE, request, Math.max(1, remaining)));
     }
 
-    /** Yields what the peer's wall clock shows, if its version tells that. */
+    /** Pings the peer, and yields its wall clock time if its release reports one. */
     Future<OptionalLong> ping(long timeoutMillis) {
         return peer.awaiting(
                 true,
                 () -> peer.allowsCall() ? send(PeerCalls.PING, null, timeoutMillis) : Future.failedFuture(peer.down()));
     }
 
-    /** Pings the peer, unless the last probe has no answer yet. */
+    /** Pings the peer, unless the previous probe is still in flight. */
     void probe() {
         if (probe.isComplete()) {
             probe = ping(timeoutMillis);
         }
     }
 
-    /** As {@link #probe}, be the peer down or not. */
+    /** Like {@link #probe}, but ignores the backoff of a peer that is down. */
     void recheck() {
         long now = clock.nanoTime();
         if (probe.isComplete() && now - nextRecheckNanos >= 0) {
@@ -148,12 +153,12 @@ final class PeerLink {
         }
     }
 
-    /** How long a call may take that has no deadline of its own. */
+    /** The timeout for a call that has no deadline of its own. */
     long timeoutMillis() {
         return timeoutMillis;
     }
 
-    /** Asks the peer, unless it is down. */
+    /** Calls the peer, unless it is down. */
     <Q, A> Future<A> ask(PeerCall<Q, A> call, Q question, long timeoutMillis) {
         return ifAdmitted(() -> send(call, question, timeoutMillis));
     }
@@ -166,7 +171,7 @@ final class PeerLink {
         return peer.allowsCall() ? call.get() : Future.failedFuture(peer.down());
     }
 
-    /** Asks the peer, be it down or not. */
+    /** Calls the peer even if it is down, and records the outcome in its health. */
     <Q, A> Future<A> send(PeerCall<Q, A> call, Q question, long timeoutMillis) {
         long beganNanos = clock.nanoTime();
         boolean isProbe = !peer.reachable();
@@ -178,7 +183,7 @@ final class PeerLink {
                     if (isAgainstPeer(failure, call, timeoutMillis)) {
                         long tookMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNanos);
                         boolean wasSlow = tookMillis >= fairMillis;
-                        // A TCP proxy says nothing, but keeps accepting connections and dropping them.
+                        // A TCP proxy sends no response of its own, but keeps accepting connections and dropping them.
                         boolean wasDropped = isProbe && !wasSlow && known.code() == FailureCode.OUTCOME_UNKNOWN;
                         boolean metProxy = failure instanceof ProxyReplyException || wasDropped;
                         peer.failed(
@@ -189,7 +194,7 @@ final class PeerLink {
                     }
                     return Future.failedFuture(known);
                 })
-                // What a replica says of keys under a newer topology must not count as said under the old one.
+                // A response about keys, given under a newer topology, must not be counted under the old topology.
                 .compose(reply -> call.isAboutKeys()
                         ? learnt.apply(peer.address(), reply).map(reply)
                         : Future.succeededFuture(reply))
@@ -198,19 +203,18 @@ final class PeerLink {
 
     private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {
         if (failure instanceof ProxyReplyException proxy && proxy.isTooLarge()) {
-            // Smaller calls may still pass, and a ping finds out whether they do.
+            // Smaller calls may still get through the proxy, and a ping finds out whether they do.
             return call.route().type() == null;
         }
-        // How long a forwarded write takes is up to the client's patience and the other replicas, not to who takes it.
-        // And a node that lists its keys for the first time has to sort them.
+        // The duration of a forwarded write depends on the client's timeout and the other replicas, not on the peer. A
+        // node that lists its keys for the first time has to sort them.
         boolean mayTakeLonger = PeerCalls.isForward(call.route().path())
                 || call.equals(PeerCalls.KEYS)
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)
                 || (call.isAboutKeys() && timeoutMillis < fairMillis);
-        // A peer that answers other calls is only busy. Taking it for down would fail all that waits for it, and the
-        // retries
-        // would make it busier.
+        // A peer that responds to other calls is only busy. Marking it down would fail everything queued for it, and
+        // the retries would make it busier.
         return PeerHttp.meansDown(failure)
                 && !(failure instanceof TimeoutException && (mayTakeLonger || peer.wasHealthyWithin(fairMillis)));
     }
@@ -224,7 +228,7 @@ final class PeerLink {
         looks.failWaiting(peer.down());
     }
 
-    /** Whether the last call succeeded. While it did not, pings find out whether the peer is back. */
+    /** Whether the last call succeeded. If it did not, pings detect when the peer is back. */
     boolean reachable() {
         return peer.reachable();
     }

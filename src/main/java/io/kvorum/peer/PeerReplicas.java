@@ -23,18 +23,21 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The replicas on other nodes; each method does what that of {@link Replicas} or {@link io.kvorum.replication.paxos.PaxosPorts} says. */
+/**
+ * Access to the replicas on other nodes. Each method behaves like its namesake in {@link Replicas} or
+ * {@link io.kvorum.replication.paxos.PaxosPorts}.
+ */
 public final class PeerReplicas {
     private final Peers peers;
     private final Function<String, Optional<PeerLink>> links;
     private final Clock clock;
 
-    /** For the home loop. */
+    /** Creates the instance of the home loop. */
     public PeerReplicas(Peers peers, Clock clock) {
         this(peers, peers::link, clock);
     }
 
-    /** For a front loop, which asks for no {@link #hints}. */
+    /** Creates the instance of a front loop, which must not call {@link #hints}. */
     public PeerReplicas(Peers peers, FrontLinks links, Clock clock) {
         this(peers, links::link, clock);
     }
@@ -97,7 +100,7 @@ public final class PeerReplicas {
         links.apply(node).ifPresent(PeerLink::probe);
     }
 
-    /** Which hints the member keeps of the key. One that is known to be down is not waited for. */
+    /** Asks a member which hints it holds for the key. Fails at once if the member is known to be down. */
     public Future<Map<String, HybridTimestamp>> hints(Member member, String key) {
         return isUp(member.id())
                 ? peers.ask(member, PeerCalls.HINTS, key)

@@ -44,18 +44,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The links to all other members and joining nodes, kept in step with the topology, and the spreading of topologies: a node that hears of
- * a topology other than its own exchanges with whoever told it, until both hold the same.
+ * The links to all other members and joining nodes, kept in step with the topology. This class also spreads topologies
+ * by gossip: when a response announces a different topology, this node exchanges topologies with the sender until both
+ * hold the same one.
  */
 public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nodes {
-    /** The least time between two pings of {@link #recheck} to one peer. */
+    /** The minimum interval between two {@link #recheck} pings to the same peer. */
     public static final long RECHECK_MILLIS = 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final long FIRST_BACKOFF_MILLIS = 100;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
-    /** For so many exchanges of member lists with other nodes an answer waits. */
+    /** The maximum number of member list exchanges with other nodes that one response waits for. */
     private static final int MAX_TURNS = 4;
 
     private final PeerSettings settings;
@@ -66,7 +67,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final Entropy entropy;
-    /** Changed on the coordinator's loop, read by front loops and scrapes of the metrics. */
+    /** Modified on the coordinator's loop; read by front loops and metrics scrapes. */
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
 
     private volatile Future<Void> exchange = Future.succeededFuture();
@@ -74,21 +75,21 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private Move lastBegun;
     private ClockListener clocks = (node, wallMillis, askedNanos) -> {};
 
-    /** Hears what the members answer to pings. */
+    /** A listener for the wall clock times that members report in their ping responses. */
     @FunctionalInterface
     public interface ClockListener {
         /**
-         * Takes an answer that has just arrived.
+         * Receives a ping response that has just arrived.
          *
-         * @param wallMillis what the member's wall clock showed; empty when its version does not tell
+         * @param wallMillis the member's wall clock time; empty if its release does not report one
          */
         void hear(String node, OptionalLong wallMillis, long askedNanos);
     }
 
     /**
-     * @param incarnationMonitor what this node knows of the others' lives, and they of its own
-     * @param levelMonitor the levels that this node and the others speak
-     * @param soon runs a task when the loop has dealt with what has arrived by now
+     * @param incarnationMonitor tracks the other nodes' incarnations, and what they know of this node's
+     * @param levelMonitor tracks the levels that this node and the others support
+     * @param soon runs a task after the loop has handled the events that have already arrived
      */
     public Peers(
             Wire wire,
@@ -117,7 +118,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         connect(membership.topology().nodes());
     }
 
-    /** Sets who hears of the members' clocks. */
+    /** Sets the listener for the members' clocks. */
     public void onClock(ClockListener listener) {
         clocks = listener;
     }
@@ -126,7 +127,9 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return settings;
     }
 
-    /** Whether what an answer told of members or lives is still on its way to the disk. Callable from any thread. */
+    /**
+     * Whether a member list or incarnation announced by a response has yet to reach the disk. Callable from any thread.
+     */
     boolean isLearning() {
         return !exchange.isComplete() || !hearing.isComplete();
     }
@@ -146,7 +149,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return links.values().stream().anyMatch(PeerLink::reachable);
     }
 
-    /** As {@link #reachable}, but false until the node has answered a call. Callable from any thread. */
+    /** Like {@link #reachable}, but false until the node has responded to a call. Callable from any thread. */
     public boolean answers(String node) {
         return node.equals(settings.self())
                 || link(node).map(link -> link.peer().answers()).orElse(false);
@@ -163,9 +166,10 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * Pings the nodes that a quorum lacks, whatever their backoff, if enough of them may have been up since this time.
+     * Pings the nodes that a quorum lacks, ignoring their backoff, if enough of them may have been up since the given
+     * time.
      *
-     * @return whether their answers are worth waiting for
+     * @return whether their responses are worth waiting for
      */
     public boolean recheck(Quorum quorum, long sinceNanos) {
         List<String> doubtful = quorum.nodes().stream()
@@ -180,7 +184,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return true;
     }
 
-    /** Pings the member, whatever its backoff. */
+    /** Pings the member, ignoring its backoff. */
     public void recheck(String node) {
         link(node).ifPresent(PeerLink::recheck);
     }
@@ -200,22 +204,25 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return 2 * links.values().stream().filter(link -> link.peer().isSick()).count() <= links.size();
     }
 
-    /** For an isolated node, where a request that probes a silent peer would wait a whole timeout for its refusal. */
+    /**
+     * Leaves the probing of unresponsive peers to pings. On an isolated node, a request used as a probe would wait a
+     * whole timeout to fail.
+     */
     public void probeOnlyByPings() {
         links.values().forEach(link -> link.peer().leaveToPings());
     }
 
-    /** The node has started again, or is heard of for the first time. */
+    /** Records that a node has restarted, or has been heard from for the first time. */
     public void heardOfStart(String node) {
         link(node).ifPresent(link -> link.peer().started());
     }
 
-    /** When the member last answered, on the monotonic clock. */
+    /** When the member last responded, on the monotonic clock. */
     public OptionalLong lastContactNanos(String node) {
         return link(node).map(PeerLink::lastContactNanos).orElse(OptionalLong.empty());
     }
 
-    /** Items that wait to be sent, over all peers. */
+    /** The number of items waiting to be sent, over all peers. */
     public int waiting() {
         return links.values().stream().mapToInt(PeerLink::waiting).sum();
     }
@@ -227,8 +234,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         Move next = after.layout().next();
         if (next != null && !next.equals(lastBegun)) {
             lastBegun = next;
-            // Calls to newcomers failed while they started, and requests need them from now on.
-            // A move begins only when they answer.
+            // Calls to the joining nodes failed while they were starting, but requests need them from now on. They can
+            // be presumed up, because a move begins only once they respond.
             next.joining().forEach(node -> link(node.id()).ifPresent(PeerLink::presumeUp));
         }
     }
@@ -249,7 +256,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return new PeerLink(peer, http, clock, soon, settings, this::learnt);
     }
 
-    /** Sees once whether each peer is there. Completes when all answered or failed; never fails. */
+    /** Pings every peer once. Completes when all pings have succeeded or failed; never fails. */
     public Future<Void> pingAll() {
         List<Future<OptionalLong>> pings = new ArrayList<>();
         links.forEach((node, link) -> {
@@ -263,7 +270,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return Future.join(pings).otherwiseEmpty().mapEmpty();
     }
 
-    /** Tells every member of the topology in force. Completes when all answered or failed; never fails. */
+    /** Sends the current topology to every member. Completes when all calls have succeeded or failed; never fails. */
     public Future<Void> announce() {
         List<Future<Void>> calls = new ArrayList<>();
         Topology current = membership.topology();
@@ -279,7 +286,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return Future.join(calls).otherwiseEmpty().mapEmpty();
     }
 
-    /** Makes sure that this node knows at least what the node at the address knows. */
+    /** Fetches the topology of the node at the address, unless its epoch and digest show that it holds nothing new. */
     public Future<Void> catchUp(long epoch, String digest, String address) {
         Topology own = membership.topology();
         if ((epoch < own.epoch() && !own.isBehind(digest))
@@ -299,8 +306,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * Tells the member at the address what this node knows, its own address above all. It learns what that one knows from the
-     * answer.
+     * Sends this node's topology, and above all its own address, to the member at the given address, and learns that
+     * member's topology from the response.
      */
     @Override
     public Future<Void> tell(String address) {
@@ -311,9 +318,9 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * Asks a node, which may have left, for the next page of the key ranges that this one takes over. One that goes by
-     * another member list gives nothing: who asks by an old list asks those who were the replicas once, and may be told less than
-     * they would be told who are it now.
+     * Asks a node, which may have left, for the next page of the key ranges that this node takes over. The page is
+     * rejected if the source has a different member list. An outdated list points to the former replicas, which may
+     * hold less than the current ones.
      */
     public Future<TransferPage> transfer(Member source, TransferRequest request, String cursor) {
         Topology asOf = membership.topology();
@@ -335,9 +342,11 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * The level may rise as soon as the node that held it back has left. That node is then refused the member list, and answers with
-     * this refusal, although it may hold the only copy of a write. So its records are taken by whichever list it has. It cannot tell
-     * what later lists gave it, and never counts as whole. A node that really is of another cluster refuses this call too.
+     * Fetches a page from a former member whose level is too low. The cluster's level may rise as soon as the node that
+     * held it back has left. That node is then refused the member list, and passes the refusal on in its response,
+     * although it may hold the only copy of a write. Its records are therefore fetched under whichever list it has. It
+     * cannot know which ranges later lists gave it, so it never counts as a complete source. A node that really belongs
+     * to another cluster refuses this call too.
      */
     private Future<TransferPage> transferFromOlderLevel(Member source, TransferCodec.Asked asked) {
         return http.callWithoutCatchUp(
@@ -349,7 +358,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * Asks a node, be it down or not. What becomes of it says nothing for or against the node's health.
+     * Calls a node even if it is down. The outcome does not affect the node's health.
      *
      * @return fails with a {@link KvorumException}
      */
@@ -386,8 +395,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * Completes when this node knows what an answer told of the members and their lives; fails when it could not learn of a
-     * newer list, because its disk is full for example.
+     * Completes when this node has learned the members and incarnations that a response announced. Fails if it could
+     * not learn a newer member list, for example because its disk is full.
      */
     public Future<Void> learnt(String address, Wire.Reply response) {
         if (!isLearning() && tellsOf(membership.topology(), response)) {
@@ -396,7 +405,10 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         return learnInTurn(address, response, MAX_TURNS);
     }
 
-    /** Exchanges go one at a time. One with somebody else may come first again and again, and not tell what this answer does. */
+    /**
+     * Waits for a turn to exchange topologies with the sender of a response. Exchanges run one at a time, and exchanges
+     * with other nodes may repeatedly go first without bringing the topology that this response announced.
+     */
     private Future<Void> learnInTurn(String address, Wire.Reply response, int turns) {
         return Future.join(exchange, hearing).compose(ended -> {
             boolean isOwnTurn = exchange.isComplete();
@@ -411,7 +423,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
         });
     }
 
-    /** Null when this node knows at least as much of the members as the one that answered. */
+    /** Returns a failure if the sender of the response has a newer member list than this node, and null otherwise. */
     private KvorumException lackOf(Wire.Reply response) {
         String epoch = response.header(InternalHeaders.EPOCH);
         long known = membership.topology().epoch();
@@ -426,7 +438,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                                 + "), and this node (epoch " + known + ") could not catch up");
     }
 
-    /** Begins to learn what an answer from the address tells of members, lives and levels. */
+    /** Starts to learn the members, incarnations and levels that a response from the address announces. */
     public void observe(String address, Wire.Reply response) {
         hearNode(response);
         exchangeTopologies(address, response);
@@ -440,7 +452,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
             return;
         }
         if (incarnationMonitor.isNews(node, incarnation, knows)) {
-            // Set first: a front loop that sees the new lives must see that they are not on disk yet.
+            // Set this first: a front loop that sees the new incarnations must also see that they are not on disk yet.
             Promise<Void> heard = Promise.promise();
             hearing = heard.future();
             Coordinator.guarded(() -> incarnationMonitor.hear(node, incarnation, knows))
@@ -453,13 +465,14 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     }
 
     /**
-     * An answer told of another topology: exchange with its sender, one exchange at a time. Where it answered, for it may have
-     * moved: then no other address is known to lead to it.
+     * Exchanges topologies with the sender of a response that announced a different one, unless an exchange is already
+     * running. The call goes to the address that responded, because the sender may have moved and no other known
+     * address may reach it.
      */
     private void exchangeTopologies(String address, Wire.Reply response) {
         String node = response.header(InternalHeaders.NODE);
         Topology own = membership.topology();
-        // Calls to a node that a switch has let go may still be under way, and their answers count.
+        // Calls to a node that a layout switch has removed may still be in flight, and their responses count.
         if (node == null
                 || !(links.containsKey(node) || own.hasLeftByMove(node))
                 || !exchange.isComplete()
@@ -467,7 +480,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
             return;
         }
         Promise<Void> done = Promise.promise();
-        // Before the call, whose own answer comes by here too.
+        // Set before the call, because the call's own response passes through this method too.
         exchange = done.future();
         http.ask(PeerCalls.LEARN, own, node, address, settings.peerTimeoutMillis())
                 .compose(membership::learn)

@@ -3,8 +3,9 @@ package io.kvorum.peer;
 import io.kvorum.failure.FailureCode;
 
 /**
- * A reply came that no node wrote. It is no sign of the peer's life. Whatever its status, the call may have been applied: proxies send
- * the same 502 or 503 when they could not connect and when the node died while answering.
+ * A reply that no node wrote, and which is therefore no sign that the peer is up. Whatever its status, the call may
+ * have been applied: a proxy sends the same 502 or 503 when it could not connect and when the node died while
+ * responding.
  */
 final class ProxyReplyException extends UnusableReplyException {
     private static final long serialVersionUID = 1L;

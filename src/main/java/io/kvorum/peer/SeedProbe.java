@@ -24,17 +24,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Looks who is at an address before this node belongs to anybody. A look tells neither this node's address nor its life nor
- * its member list, so it changes nothing where it arrives.
+ * A probe that finds out what is running at a seed address before this node belongs to a cluster. The probe carries
+ * neither this node's address, nor its incarnation, nor its member list, so it changes no state on the receiver.
  */
 public final class SeedProbe {
     private static final String JOIN = "/cluster/join";
 
-    /** What discovery calls. {@link HttpWire} sends these by Web Client. */
+    /** The paths that discovery calls. {@link HttpWire} sends these calls through Web Client. */
     static final Set<String> PATHS = Set.of(PeerCalls.TOPOLOGY.route().path(), JOIN);
 
     private static final long LONGEST_LOOK_MILLIS = 1_000;
-    /** The member answers when it has told all others, and waits its own time for those that do not answer. */
+    /**
+     * The timeout of a join, in peer timeouts. The seed responds only after telling all other members, and may wait out
+     * its own timeouts on them.
+     */
     private static final int JOIN_TIMEOUTS = 5;
 
     private static final String NEWCOMER = "0";
@@ -47,8 +50,8 @@ public final class SeedProbe {
     private final int founders;
 
     /**
-     * @param levels what this node says of levels
-     * @param founders how many nodes this one would found a cluster with, itself included
+     * @param levels the value of this node's level header
+     * @param founders the size of the cluster that this node would found, including itself
      */
     public SeedProbe(Wire wire, PeerSettings settings, String levels, Applicant applicant, int founders) {
         this.founders = founders;
@@ -58,11 +61,12 @@ public final class SeedProbe {
         this.levels = levels;
     }
 
-    /** Never fails. */
+    /** Probes an address. Never fails: an error becomes part of the result. */
     public Future<ProbeResult> look(String address) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(InternalHeaders.CLUSTER, settings.cluster());
-        // So the answer says whose life is there: this node finds out whether it looks at itself.
+        // With this header the response names the receiver's incarnation, which tells this node whether it has probed
+        // itself.
         headers.put(InternalHeaders.NODE, settings.self());
         headers.put(InternalHeaders.LEVEL, levels);
         long timeout = Math.min(LONGEST_LOOK_MILLIS, settings.peerTimeoutMillis());
@@ -158,8 +162,9 @@ public final class SeedProbe {
     }
 
     /**
-     * A new node that does not name this one is about to take writes without it, so it must not count as a fellow founder. Only the node
-     * with the longer list waits, so that no two wait for each other.
+     * Whether the probed node would found a smaller cluster than this node. A new node that does not list this node is
+     * about to accept writes without it, so it must not count as a fellow founder. Only the node with the longer list
+     * waits, so no two nodes wait for each other.
      */
     private boolean foundsSmallerCluster(Wire.Reply reply) {
         String theirs = reply.header(InternalHeaders.FOUNDERS);
@@ -167,7 +172,7 @@ public final class SeedProbe {
     }
 
     /**
-     * Asks the member at the address to take this node in; asking again is harmless.
+     * Asks the member at the address to add this node to the cluster. The request is idempotent.
      *
      * @return fails with a {@link KvorumException}
      */

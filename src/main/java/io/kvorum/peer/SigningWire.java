@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Signs each call with the cluster's secret, and takes only answers that are signed with it: anybody may be at a member's address. */
+/**
+ * A {@link Wire} that signs each call with the cluster secret and accepts only responses signed with it, because any
+ * server could be listening at a member's address.
+ */
 public final class SigningWire implements Wire {
     private static final byte[] NOTHING = {};
 
@@ -25,7 +28,7 @@ public final class SigningWire implements Wire {
     private final String sender;
     private long calls;
 
-    /** @param needsSignature false for an answer that is believed without one */
+    /** @param needsSignature returns false for a response that is trusted without a signature */
     public SigningWire(
             Wire wire, Supplier<ClusterSecret> secret, Predicate<Reply> needsSignature, Clock clock, Entropy entropy) {
         this.wire = wire;
@@ -55,7 +58,10 @@ public final class SigningWire implements Wire {
         return reply.compose(came -> needsSignature.test(came) ? checked(signed, came) : Future.succeededFuture(came));
     }
 
-    /** An unsigned refusal is quoted, but not believed to mean that nothing was done. */
+    /**
+     * Verifies a reply's signature. An unsigned refusal is quoted in the failure, but is not trusted to mean that
+     * nothing was applied.
+     */
     private static Future<Reply> checked(SignedCall signed, Reply reply) {
         if (signed.isAnswer(reply.status(), reply::header, bytes(reply.body()))) {
             return Future.succeededFuture(reply);
@@ -74,7 +80,7 @@ public final class SigningWire implements Wire {
         }
         String said = "it sent a response with no valid signature, saying \""
                 + problem.getMessage().replaceAll("[^ -~]", "?") + "\"";
-        // A failed authentication comes with its own remedy.
+        // The message of an authentication failure already includes its own advice.
         return problem.code() == FailureCode.UNAUTHENTICATED ? said : said + advice;
     }
 

@@ -21,14 +21,18 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /**
- * Calls with TLS, and only the node that is meant. Where TLS is optional, a peer that answers a handshake in plain HTTP is called in
- * plain HTTP. The member list cannot say that: it is not there while a node joins, and is behind after a restart. A restart ends all
- * connections, so TLS is tried again whenever a plain one ends.
+ * A {@link Dialer} that uses TLS and checks that the peer is the intended node. If TLS is optional, a peer that
+ * responds to the handshake in cleartext HTTP is called without TLS. The member list cannot record which peers use TLS,
+ * because a joining node has no list and the list is outdated after a restart. A restart closes all connections, so TLS
+ * is tried again whenever a cleartext connection closes.
  */
 public final class TlsDialer implements Dialer {
-    /** In case that something between the nodes keeps connections open. */
+    /** How long to use cleartext before trying TLS again, in case a proxy between the nodes keeps connections open. */
     private static final long PLAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** After a renewal connections end one by one, so that calls do not wait for all handshakes at once. */
+    /**
+     * The period over which connections are closed after a certificate renewal, so that calls do not wait for all
+     * handshakes at once.
+     */
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Supplier<Credentials> credentials;
@@ -42,8 +46,9 @@ public final class TlsDialer implements Dialer {
 
     /**
      * @param isOptional whether peers without TLS are called too
-     * @param hasSecret whether a peer may prove who it is by the cluster's secret; its certificate must then fit only its host
-     * @param sharedName the common name of a certificate that may be any node's; null for none
+     * @param hasSecret whether a peer may prove its identity with the cluster secret; its certificate then needs to
+     *     match only its host
+     * @param sharedName the common name of a certificate that is valid for any node; null for none
      */
     public TlsDialer(
             Supplier<Credentials> credentials, boolean isOptional, boolean hasSecret, String sharedName, Clock clock) {
@@ -90,7 +95,7 @@ public final class TlsDialer implements Dialer {
         return plainSince.containsKey(address(options));
     }
 
-    /** One name may lead to several nodes. */
+    /** The peer's address, resolved if possible, because one host name may point to several nodes. */
     private static String address(RequestOptions options) {
         return (options.getServer() instanceof SocketAddress found ? found.host() : options.getHost()) + ":"
                 + options.getPort();
@@ -141,7 +146,10 @@ public final class TlsDialer implements Dialer {
         return known;
     }
 
-    /** Pings would keep a connection for ever, and with it a certificate that expires or an authority that was removed. */
+    /**
+     * Schedules all connections to close if the credentials have changed. Pings would otherwise keep a connection open
+     * forever, even after its certificate has expired or its CA has been removed.
+     */
     private void noticeRenewal() {
         Credentials latest = credentials.get();
         if (latest == inForce) {
@@ -161,15 +169,15 @@ public final class TlsDialer implements Dialer {
         return request.exceptionHandler(closed -> {}).connection().close();
     }
 
-    /** Of one connection. */
+    /** What is known about the peer of one connection. */
     private final class Known {
         private String subject;
-        /** Whose certificate the peer showed; null for one that is no node's. */
+        /** The node that the peer's certificate names; null if it is not a node certificate. */
         private String node;
-        /** From when on it takes no call; null while its credentials are in force. */
+        /** When the connection stops taking calls; null while its credentials are current. */
         private Long endNanos;
 
-        /** @param meant null for any node */
+        /** @param meant the id of the expected node; null to accept any node */
         boolean is(String meant) {
             return node != null && (meant == null || meant.equals(node) || node.equals(sharedName));
         }

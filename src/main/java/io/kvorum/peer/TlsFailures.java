@@ -14,16 +14,19 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
-/** What an operator has to mend when TLS with a peer fails. Each is a {@link ConnectException}, for the peer has read no call. */
+/**
+ * Translates TLS failures with a peer into messages that tell the operator what to fix. Each result is a
+ * {@link ConnectException}, a definite failure, because the peer has not read the call.
+ */
 final class TlsFailures {
     private TlsFailures() {}
 
-    /** Whether the peer answered the handshake with something else than TLS. */
+    /** Whether the peer responded to the handshake with something other than TLS. */
     static boolean meansPlain(Throwable failure) {
         return has(failure, NotSslRecordException.class);
     }
 
-    /** Of a connection that could not be made; what has nothing to do with TLS stays as it is. */
+    /** Translates a failure to connect. A failure unrelated to TLS is returned unchanged. */
     static Throwable ofHandshake(Throwable failure, String host) {
         if (meansPlain(failure)) {
             return unsent(
@@ -52,7 +55,10 @@ final class TlsFailures {
                 : ofCall(failure);
     }
 
-    /** Of a call that was written. In TLS 1.3 the caller hears only then that its certificate is refused. */
+    /**
+     * Translates the failure of a call that was already written. With TLS 1.3, the caller learns only then that its
+     * certificate was rejected.
+     */
     static Throwable ofCall(Throwable failure) {
         return isCertificateAlert(failure)
                 ? unsent(
@@ -63,8 +69,10 @@ final class TlsFailures {
     }
 
     /**
-     * @param subject of the peer's certificate
-     * @param found whose certificate that is; null for one that is no node's
+     * The failure for a peer whose certificate does not belong to the intended node.
+     *
+     * @param subject the subject of the peer's certificate
+     * @param found the node that the certificate names; null if it is not a node certificate
      */
     static ConnectException ofStranger(String subject, String found, String meant) {
         return unsent(
@@ -82,13 +90,13 @@ final class TlsFailures {
     }
 
     private static ConnectException unsent(String why, Throwable cause) {
-        // Names in a certificate are a stranger's text.
+        // Names in a certificate are untrusted text.
         ConnectException unsent = new HandshakeException(why.replaceAll("\\p{C}", "?"));
         unsent.initCause(cause);
         return unsent;
     }
 
-    /** Unlike other failures to connect, this one shows that the peer is running. */
+    /** A failed TLS handshake. Unlike other failures to connect, it shows that the peer is running. */
     static final class HandshakeException extends ConnectException {
         private static final long serialVersionUID = 1L;
 

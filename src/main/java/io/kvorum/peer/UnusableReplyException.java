@@ -2,7 +2,7 @@ package io.kvorum.peer;
 
 import java.io.IOException;
 
-/** A reply came, but does not count as the peer's answer. The call may have been applied. */
+/** A reply that arrived but does not count as the peer's response. The call may have been applied. */
 sealed class UnusableReplyException extends IOException permits ProxyReplyException {
     private static final long serialVersionUID = 1L;
 

@@ -5,26 +5,26 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 
 /**
- * Carries one call to another node and brings its reply back, whatever the status. In production HTTP/1.1 ({@link
- * HttpWire}). Called, and answers, on the coordinator's event loop.
+ * The transport between nodes: sends one call and returns the reply, whatever its status. Production uses HTTP/1.1
+ * ({@link HttpWire}). Calls are made and completed on the coordinator's event loop.
  */
 public interface Wire {
     /**
      * Makes one call.
      *
-     * @return fails with what the network said: a {@link java.net.ConnectException} and its like when nobody was reached,
-     *     which is certain, and anything else when the call may have arrived
+     * @return fails with the network's error. A {@link java.net.ConnectException} or similar means that the call
+     *     definitely reached no server; after any other error it may have arrived
      */
     Future<Reply> call(Call call);
 
     /**
-     * A call.
+     * A request to another node.
      *
-     * @param method of HTTP
+     * @param method the HTTP method
      * @param address {@code host:port}
-     * @param path with its leading slash
-     * @param headers without those of the body
-     * @param contentType of the body, null without one
+     * @param path the path, with its leading slash
+     * @param headers the headers, except those that describe the body
+     * @param contentType the media type of the body; null if there is no body
      * @param body null for none
      * @param timeoutMillis how long to wait for the reply, at least 1
      */
@@ -37,7 +37,7 @@ public interface Wire {
             Buffer body,
             long timeoutMillis) {}
 
-    /** What came back. */
+    /** The response to a call. */
     interface Reply {
         int status();
 
@@ -47,7 +47,7 @@ public interface Wire {
         /** The body, null or empty without one. */
         Buffer body();
 
-        /** Whether it came from a peer that has shown the certificate of the node that was called. */
+        /** Whether the reply came from a peer that presented the certificate of the node that was called. */
         default boolean isCertified() {
             return false;
         }

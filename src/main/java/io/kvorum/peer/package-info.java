@@ -1,7 +1,8 @@
 /**
- * The wire to the other nodes, over HTTP: records and keys that wait for the same peer travel in one call, a
- * peer that is down costs one timeout, and what each failure left behind is known.
+ * The HTTP transport to the other nodes. Records and keys that wait for the same peer are batched into one call, a peer
+ * that is down costs only one timeout, and every failure says whether the call may have been applied.
  *
- * <p>Package rule: knows HTTP, and nothing of this node's own storage; decides nothing about quorums. Runs on the coordinator's event loop.
+ * <p>Package rule: knows HTTP, and nothing of this node's own storage; decides nothing about quorums. Runs on the
+ * coordinator's event loop.
  */
 package io.kvorum.peer;
