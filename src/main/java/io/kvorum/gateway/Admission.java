@@ -9,15 +9,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Bounds what clients have under way: requests and the memory of bodies for the whole node, large writes for each event loop. */
+/**
+ * Admission control for client requests. It limits the number of requests and the memory of their bodies across the
+ * node, and the large writes on each event loop.
+ */
 public final class Admission {
     private final int maxRequests;
     private final AtomicInteger requests;
     private final BodyMemory bodies;
-    /** Null when large writes pass at once. */
+    /** The loop's limiter; null if large writes are not limited. */
     private final LargeWriteLimiter large;
 
-    /** @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present */
+    /** @param bodyBytes supplies the current heap budget for request bodies and large responses */
     public Admission(int maxRequests, LongSupplier bodyBytes) {
         this(maxRequests, new AtomicInteger(), new BodyMemory(bodyBytes), null);
     }
@@ -29,7 +32,10 @@ public final class Admission {
         this.large = large;
     }
 
-    /** For one event loop: counts together with this one, and lets the loop's large writes take turns. */
+    /**
+     * Returns an instance for one event loop, which shares this instance's counters and has its own limiter for large
+     * writes.
+     */
     public Admission onLoop(Scheduler loop) {
         return new Admission(maxRequests, requests, bodies, new LargeWriteLimiter(loop));
     }
@@ -38,12 +44,12 @@ public final class Admission {
         return bodies;
     }
 
-    /** Clients' requests under way. */
+    /** The number of client requests in progress. */
     public int requests() {
         return requests.get();
     }
 
-    /** Counts a request until {@link #release}; throws OVERLOADED when there are as many as there may be. */
+    /** Counts a request until {@link #release}; throws OVERLOADED if the limit has been reached. */
     public void admit() {
         if (!tryAdmit()) {
             throw new KvorumException(
@@ -54,7 +60,7 @@ public final class Admission {
         }
     }
 
-    /** Counts a further item of a batch, if there is room. Half of the places are left to single requests. */
+    /** Counts an additional batch item if capacity allows. Half of the capacity is reserved for single requests. */
     boolean tryAdmitItem() {
         return requests() < maxRequests / 2 && tryAdmit();
     }
@@ -71,7 +77,7 @@ public final class Admission {
         requests.decrementAndGet();
     }
 
-    /** Does a write of so many bytes when its turn comes, see {@link LargeWriteLimiter#pass}. */
+    /** Runs a write of the given size when its turn comes; see {@link LargeWriteLimiter#pass}. */
     public <T> Future<T> pass(int bytes, long timeoutMillis, Supplier<Future<T>> work) {
         return large == null ? work.get() : large.pass(bytes, timeoutMillis, work);
     }

@@ -19,19 +19,20 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * Runs the items of one batch: those of the same key one after the other, all others side by side. Answers come in the order of the
- * items, unless the transport takes them in any. The next item is taken only when there is room for it, so a batch of any length takes little. Used on one event loop.
+ * The execution of one batch. Items with the same key run in sequence, and all others run concurrently. Responses are
+ * delivered in item order, unless the transport accepts any order. The next item is read only when there is capacity
+ * for it, so a batch of any length needs little memory. Used on one event loop.
  */
 public final class Batch {
-    /** Items that may wait for an answer, their own or that of one before them. */
+    /** The maximum number of items that wait for their own response, or for that of an earlier item. */
     static final int MAX = 256;
-    /** What their values and answers may take together; one alone may take more. */
+    /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
     private static final long MAX_BYTES = 4L << 20;
 
-    /** How soon large answers are forgotten, in answers. */
+    /** The decay of the expected response size: each response lowers it by one part in this many. */
     private static final int FADING = 8;
 
-    /** An answer with more bytes counts as memory until it is its turn. */
+    /** A response larger than this counts against the node's body memory until it is delivered. */
     private static final int LARGE_ANSWER = 64 * 1024;
 
     private final KeyRequests requests;
@@ -42,39 +43,42 @@ public final class Batch {
     private final Function<Operation, RequestOptions> others;
     private final String requestId;
     private final Transport transport;
-    /** In the order of the items; the answers of all before them are on their way. */
+    /** The pending items, in order. The responses of all earlier items have been handed to the transport. */
     private final Queue<Place> places = new ArrayDeque<>();
-    /** Of each key the last item that has no answer yet. */
+    /** For each key, the last item that has no response yet. */
     private final Map<String, Place> lastOfKey = new HashMap<>();
 
     private long items;
     private int unanswered;
-    /** What all places take. */
+    /** The memory accounted to all pending items. */
     private long bytes;
-    /** What an answer may take, by those that came lately. */
+    /** The expected size of a response, estimated from recent responses. */
     private long expected;
 
     private boolean taking;
     private boolean stopped;
 
-    /** Where the items come from, and where the answers go. */
+    /** The source of a batch's items and the destination of its responses. */
     public interface Transport {
-        /** The next item; null when there is none at present. */
+        /** Returns the next item, or null if none is available at the moment. */
         BatchItem next();
 
-        /** Whether more answers may come. */
+        /** Whether the transport can accept more responses. */
         boolean hasRoom();
 
-        /** The next answer, a line of JSON. */
+        /** Delivers the next response, a line of JSON. */
         void answer(byte[] line);
 
-        /** If not, each answer comes as soon as it is there, and its first member {@code item} says whose it is. */
+        /**
+         * Whether responses must be in item order. If not, each is delivered when ready, and its first field,
+         * {@code item}, identifies the item.
+         */
         default boolean keepsOrder() {
             return true;
         }
     }
 
-    /** One item from when it is taken to its answer. */
+    /** The state of one item, from when it is read until its response is delivered. */
     private static final class Place {
         private final long number;
         private final long line;
@@ -115,12 +119,15 @@ public final class Batch {
         this.transport = transport;
     }
 
-    /** Whether all items that were taken have been answered. */
+    /** Whether the responses of all items read so far have been delivered. */
     public boolean isIdle() {
         return places.isEmpty();
     }
 
-    /** Takes as many items as there is room for. To be called when there are new ones, or new room for answers. */
+    /**
+     * Reads and starts as many items as capacity allows. Call it when new items arrive, or when the transport can
+     * accept responses again.
+     */
     public void advance() {
         if (taking) {
             return;
@@ -129,11 +136,12 @@ public final class Batch {
         try {
             for (int taken = 0; hasRoom(); taken++) {
                 if (taken == MAX) {
-                    // Bad items are answered at once and leave their room to the next; there may be very many.
+                    // Yield the loop. Invalid items fail at once and so never use up the capacity, and there may be
+                    // very many.
                     scheduler.soon(this::advance);
                     return;
                 }
-                // The first item runs in the place of the batch itself.
+                // The first item runs in the admission slot of the batch itself.
                 if (unanswered > 0 && !admission.tryAdmitItem()) {
                     return;
                 }
@@ -162,7 +170,7 @@ public final class Batch {
         }
     }
 
-    /** Begins nothing more: nobody waits for the answers. */
+    /** Starts no further items, because the client no longer waits for the responses. */
     public void stop() {
         stopped = true;
     }
@@ -268,7 +276,7 @@ public final class Batch {
                 ("{\"item\":" + place.number + ",").getBytes(StandardCharsets.US_ASCII), place.answer);
     }
 
-    /** The answer, or why there is no room for it. */
+    /** Reserves memory for a response and returns it, or returns a problem document if there is not enough memory. */
     private byte[] kept(Place place, byte[] answer) {
         try {
             admission.bodies().takeForAnswer(counted(answer), mayWrite(place));

@@ -21,16 +21,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One item of a batch, as it came. It is the message that the event bus takes for its operation, with the name of the operation in
- * {@code op}; one without it is a put. A put may hold what a list says of a key beside its value, so that it can be put as it was
- * listed.
+ * One item of a batch, not yet validated. An item is the event bus message of its operation, plus the operation's name
+ * in {@code op}, which defaults to put. A put may also carry the other fields of a list entry, so that a listed key can
+ * be written back unchanged.
  */
 public final class BatchItem {
     private static final String WHAT = "The item";
     private static final String EXAMPLE = "{\"op\": \"put\", \"key\": \"…\", \"value\": \"…\"}";
     private static final String OP = "op";
 
-    /** Members of a listed key that say nothing to a put. */
+    /** The fields of a list entry that a put accepts and ignores. */
     private static final Map<String, Kind> LISTED = Map.of("timestamp", Kind.TEXT, "bytes", Kind.NUMBER);
 
     private static final Map<String, Operation> OPERATIONS = Stream.of(Operation.values())
@@ -40,7 +40,10 @@ public final class BatchItem {
     private static final Map<Operation, JsonShape> SHAPES =
             Operation.table(Operation::isOfKey, operation -> shape(Set.of(operation)));
 
-    /** Lets in whatever one of the operations may have: which one it is stands among it. */
+    /**
+     * A shape that accepts the fields of every operation, because the operation is not known until the item has been
+     * parsed.
+     */
     private static final JsonShape ANY = shape(SHAPES.keySet());
 
     private final Supplier<JsonFields> members;
@@ -51,26 +54,26 @@ public final class BatchItem {
         this.line = line;
     }
 
-    /** An item in JSON. */
+    /** Wraps an item given as JSON text. */
     public static BatchItem of(byte[] json) {
         return ofLine(json, 0);
     }
 
     /**
-     * An item in JSON that has a line of its own.
+     * Wraps an item given as one line of JSON.
      *
-     * @param line its number in the body, from 1 on
+     * @param line the line's number in the body, starting at 1
      */
     public static BatchItem ofLine(byte[] json, long line) {
         return new BatchItem(() -> ANY.read(json), line);
     }
 
-    /** An item that is parsed already. */
+    /** Wraps an item that is already parsed. */
     static BatchItem of(Map<String, Object> object) {
         return new BatchItem(() -> JsonObjects.fields(new JsonObject(object), ANY), 0);
     }
 
-    /** A line that could not be taken. */
+    /** Creates an item that fails with the given error, for input that could not be read. */
     public static BatchItem refused(KvorumException why, long line) {
         return new BatchItem(
                 () -> {
@@ -79,7 +82,7 @@ public final class BatchItem {
                 line);
     }
 
-    /** Where it stood in the body; 0 when it has no line of its own. */
+    /** The item's line number in the body; 0 if it has no line of its own. */
     long line() {
         return line;
     }
@@ -95,10 +98,10 @@ public final class BatchItem {
     }
 
     /**
-     * What it asks for.
+     * Parses and validates the item.
      *
-     * @param others options that hold where the item does not say otherwise
-     * @throws KvorumException when it breaks a rule
+     * @param others the defaults for options that the item does not set
+     * @throws KvorumException if the item is invalid
      */
     KeyRequest read(KeyRequests requests, Function<Operation, RequestOptions> others) {
         JsonFields said = members.get();

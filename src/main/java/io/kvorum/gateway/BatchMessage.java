@@ -25,9 +25,9 @@ final class BatchMessage implements Batch.Transport {
     }
 
     /**
-     * Does what the message asks for.
+     * Runs the batch in a message.
      *
-     * @throws KvorumException INVALID_REQUEST when it is no batch
+     * @throws KvorumException INVALID_REQUEST if the message is not a batch
      */
     static Future<JsonObject> answer(Object message, Gateway gateway) {
         if (message instanceof JsonObject object
@@ -57,7 +57,10 @@ final class BatchMessage implements Batch.Transport {
                         0);
     }
 
-    /** All answers go out together, and the application decides how much it asks for at one time. */
+    /**
+     * Applies no backpressure: all responses go out in one reply, and the application decides how much it requests at a
+     * time.
+     */
     @Override
     public boolean hasRoom() {
         return true;

@@ -7,23 +7,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the memory that the bodies of clients' requests and answers take, and keeps it within bounds: a thousand clients
- * with a megabyte each must not be the end of a node. Callable from any thread.
+ * The memory budget for the bodies of client requests and responses. A thousand clients with a megabyte each must not
+ * bring a node down. Callable from any thread.
  */
 public final class BodyMemory {
     private final LongSupplier limit;
     private final AtomicLong taken = new AtomicLong();
 
-    /** @param limit bytes that all bodies may take together at present; one alone may take more */
+    /** @param limit supplies the current limit for all bodies together, in bytes; a single body may exceed it */
     BodyMemory(LongSupplier limit) {
         this.limit = limit;
     }
 
     /**
-     * Takes memory for a part of a body.
+     * Reserves memory for part of a body.
      *
-     * @param bytes less than 0 to give some back
-     * @throws KvorumException OVERLOADED when it is not there at present, and nothing was taken
+     * @param bytes negative to release memory
+     * @throws KvorumException OVERLOADED if the memory is not available, in which case nothing is reserved
      */
     public void take(long bytes) {
         long before = taken.getAndAdd(bytes);
@@ -45,9 +45,10 @@ public final class BodyMemory {
     }
 
     /**
-     * Takes memory for an answer.
+     * Reserves memory for a response.
      *
-     * @param ofWrite then it is never refused: what was written is written, and a refusal would say that it was not
+     * @param ofWrite whether the response is to a write. It is then never refused, because a refusal would wrongly say
+     *     that nothing was written
      */
     public void takeForAnswer(long bytes, boolean ofWrite) {
         if (ofWrite) {
@@ -61,7 +62,7 @@ public final class BodyMemory {
         taken.addAndGet(-bytes);
     }
 
-    /** Bytes that all bodies may take together at present. */
+    /** The current limit for all bodies together, in bytes. */
     public long limit() {
         return limit.getAsLong();
     }

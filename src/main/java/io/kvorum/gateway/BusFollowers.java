@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Watches over the event bus. Their events are pulled by request and reply, so a slow reader takes no memory. The bus does not tell
- * when a reader is gone, so one that stops pulling is dropped. Used on one context.
+ * The watches opened over the event bus. Clients pull events by request and reply, so a slow client uses no memory. The
+ * bus does not report when a client is gone, so a watch that is no longer polled is dropped. Used on one context.
  */
 final class BusFollowers {
     static final long ABANDONED_MILLIS = 60_000;
 
     private static final String FOLLOWER = "follower";
 
-    /** Of the messages that name a follower. */
+    /** The shape of the messages that name a follower. */
     static final JsonShape SHAPE =
             JsonShape.ofRequest("The message", "{\"" + FOLLOWER + "\": \"…\"}", Map.of(FOLLOWER, JsonShape.Kind.TEXT));
 
@@ -40,7 +40,7 @@ final class BusFollowers {
         this.scheduler = scheduler;
     }
 
-    /** Begins a watch as {@link WatchGateway#open} does; the reply names its follower. */
+    /** Opens a watch like {@link WatchGateway#open}, and replies with the name of its follower. */
     Future<JsonObject> open(String key, RequestOptions options) {
         Watch watch = watches.open(Sender.TRUSTED, key, options);
         return watch.started().map(started -> {
@@ -56,7 +56,8 @@ final class BusFollowers {
         if (follower != null) {
             return follower.next().map(BusFollowers::reply);
         }
-        // Not a refusal: the reader has to do what it does after any other stream that ends.
+        // Reply with a final event instead of an error, so that the client resumes as it does after any other stream
+        // that ends.
         KvorumException unknown = new KvorumException(
                 FailureCode.UNAVAILABLE,
                 "The watch no longer exists. It was closed, was not polled for " + ABANDONED_MILLIS / 1_000
@@ -95,7 +96,7 @@ final class BusFollowers {
     }
 
     private final class Follower {
-        /** Random, so that a name from before a restart is nobody else's. */
+        /** Random, so that a name from before a restart never refers to another client's watch. */
         private final String name = UUID.randomUUID().toString();
 
         private final Watch watch;

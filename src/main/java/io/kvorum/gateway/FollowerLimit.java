@@ -5,11 +5,11 @@ import io.kvorum.failure.KvorumException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts watches and waiting reads, and refuses those that are too many. Callable from any thread. */
+/** A limit on the number of followers, that is, watches and long polls. Callable from any thread. */
 public final class FollowerLimit {
     private final int most;
     private final String advice;
-    /** The limit of the whole node; null when this is it. */
+    /** The node-wide limit that this limit is part of; null for the node-wide limit itself. */
     private final FollowerLimit whole;
 
     private final AtomicInteger followers = new AtomicInteger();
@@ -26,9 +26,9 @@ public final class FollowerLimit {
     }
 
     /**
-     * A further limit for some of the followers, who count here too.
+     * Creates an additional limit for a subset of the followers, which also count against this limit.
      *
-     * @param advice what an operator can do about it
+     * @param advice what an operator can do when the new limit is reached
      */
     public FollowerLimit part(int most, String advice) {
         return new FollowerLimit(most, advice, this);
@@ -38,7 +38,7 @@ public final class FollowerLimit {
         return followers.get();
     }
 
-    /** Counts a follower until {@link #release}; throws TOO_MANY_FOLLOWERS when there is no room. */
+    /** Counts a follower until {@link #release}; throws TOO_MANY_FOLLOWERS if the limit has been reached. */
     void admit() {
         if (whole != null) {
             whole.admit();

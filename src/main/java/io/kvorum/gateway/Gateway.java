@@ -32,7 +32,10 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
 
-/** What clients may do with keys. Each method throws FORBIDDEN when the caller lacks a right. Used on one event loop. */
+/**
+ * The entry point for client operations on keys: authorizes each one and passes it to the coordinator. Each method
+ * throws FORBIDDEN if the caller lacks a right. Used on one event loop.
+ */
 public final class Gateway {
     private final NodeBus bus;
     private final RequestRules rules;
@@ -41,7 +44,10 @@ public final class Gateway {
     private final Scheduler scheduler;
     private final Admission admission;
 
-    /** The coordinator waits for silent peers first, and must have time to answer after that. */
+    /**
+     * The timeout of an explain request. The coordinator first waits for unresponsive peers, and needs time to respond
+     * after that.
+     */
     private final long explainMillis;
 
     public Gateway(NodeBus bus, KvorumConfig config, Clock clock, Scheduler scheduler, Admission admission) {
@@ -54,12 +60,18 @@ public final class Gateway {
         this.explainMillis = config.quorum().peerTimeoutMs() + config.quorum().timeoutMs();
     }
 
-    /** Refuses as soon as the key is known, so that no body is read for a caller without the right. */
+    /**
+     * Checks the caller's right to a key. Routes call it as soon as the key is known, so that no body is read for an
+     * unauthorized caller.
+     */
     public static void authorize(Caller caller, Operation operation, String key) {
         caller.require(operation, key);
     }
 
-    /** Reads a key, and hands the answer to {@code then}: as a step of the caller's it would cost each read one more Future. */
+    /**
+     * Reads a key and passes the result to {@code then}. If the caller chained that step itself, every read would cost
+     * one more future.
+     */
     public <T> Future<T> get(
             Caller caller, ReadRequest request, long waitMillis, Function<ReadAnswer, Future<T>> then) {
         authorize(caller, Operation.GET, request.key());
@@ -67,7 +79,7 @@ public final class Gateway {
                 .compose(then, failure -> Future.failedFuture(RequestRules.ofRead(failure)));
     }
 
-    /** Does any operation that writes, see {@link WriteRequest#of}. */
+    /** Runs any kind of write; see {@link WriteRequest#of}. */
     public Future<WriteAnswer> write(
             Caller caller,
             Operation operation,
@@ -90,7 +102,9 @@ public final class Gateway {
         return id != null && caller.isAccount() ? options.with(RequestFields.ID, id.ofAccount(caller.name())) : options;
     }
 
-    /** Ties a forwarded write to its caller, and leaves any other question of a peer as it is. */
+    /**
+     * Makes a forwarded write stop when its caller abandons it. Any other message from a peer is returned unchanged.
+     */
     @SuppressWarnings("unchecked") // a Write replaces a Write
     public static <A> BusMessage<A> unlessAbandoned(BusMessage<A> question, Abandonment abandonment) {
         return question instanceof Write write
@@ -98,19 +112,22 @@ public final class Gateway {
                 : question;
     }
 
-    /** Tells what each replica of a key holds. */
+    /** Reports what each replica of a key holds. */
     public Future<Explanation> explain(Caller caller, String key) {
         authorize(caller, Operation.GET, key);
         return bus.ask(new Explain(key), explainMillis)
                 .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
     }
 
-    /** Lists those of the keys that the caller may read. */
+    /** Lists the matching keys that the caller may read. */
     public ListWalk list(Caller caller, RequestOptions options) {
         return new ListWalk(bus, rules, clock, options, caller.listable(ListRequest.prefix(options)));
     }
 
-    /** A quota's usage tells of all its keys, so the caller must be allowed to read them all, or to see the metrics. */
+    /**
+     * Returns the quotas that the caller may see. Usage reveals something about all of a quota's keys, so the caller
+     * must be allowed to read them all, or to see the metrics.
+     */
     public static List<QuotaUsage> visibleQuotas(Caller caller, Quotas quotas) {
         Rights rights = caller.rights();
         return quotas.usage().stream()
@@ -121,10 +138,10 @@ public final class Gateway {
     }
 
     /**
-     * A batch that has not begun. A refusal fails its item alone.
+     * Creates a batch without starting it. An item that is refused does not affect the other items.
      *
-     * @param others options that hold where an item does not say otherwise
-     * @param requestId for problems; null when there is none
+     * @param others the defaults for options that an item does not set
+     * @param requestId the id to include in problem documents; null if there is none
      */
     public Batch batch(
             Sender sender, Function<Operation, RequestOptions> others, String requestId, Batch.Transport transport) {

@@ -5,16 +5,18 @@ import io.kvorum.failure.KvorumException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Failures that no code foresees: clients hear that the node failed, and its log says how. */
+/**
+ * The handling of unexpected exceptions: clients get a generic internal error, and the details go to the node's log.
+ */
 final class InternalErrors {
     private static final Logger LOG = LoggerFactory.getLogger(InternalErrors.class);
 
     private InternalErrors() {}
 
     /**
-     * The failure as clients may see it.
+     * Returns the failure in a form that clients may see, and logs it if it was unexpected.
      *
-     * @param what failed, as the beginning of a sentence
+     * @param what the operation that failed, as the subject of the log message
      */
     static KvorumException known(String what, Throwable failure) {
         if (failure instanceof KvorumException already) {

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Does what a JSON object asks of a key, be it a message on the event bus or one of many in a batch. It may have the members that
- * {@link RequestFields} has for its operation. Used on one event loop.
+ * The parser and executor of single-key requests in JSON form, which are event bus messages and batch items. A request
+ * may have the fields that {@link RequestFields} defines for its operation. Used on one event loop.
  */
 final class KeyRequests {
     private static final Map<Operation, List<RequestField<?>>> OPTIONS = Operation.table(
@@ -49,22 +49,22 @@ final class KeyRequests {
     }
 
     /**
-     * A good request that has not begun; its time does not run yet.
+     * A validated request that has not started, so its timeout is not running yet.
      *
-     * @param value what to store; null unless it is a put
+     * @param value the value to store; null unless the operation is a put
      */
     record KeyRequest(Operation operation, String key, Value value, RequestOptions options, long timeoutMillis) {}
 
     /**
-     * What the members of an object ask for.
+     * Builds a request from the fields of a JSON object.
      *
-     * @param others hold where the members do not say otherwise
-     * @throws KvorumException when one breaks a rule
+     * @param others the defaults for options that the fields do not set
+     * @throws KvorumException if a field is invalid
      */
     KeyRequest read(Operation operation, JsonFields members, RequestOptions others) {
         String key = rules.key(members.text(RequestFields.KEY.name()));
         RequestOptions said = options(operation, key, members);
-        // Either says when the value ends.
+        // Both fields set the expiry, so either one overrides both defaults.
         boolean saysEnd = said.get(RequestFields.TTL) != null || said.get(RequestFields.EXPIRES) != null;
         RequestOptions options =
                 (saysEnd ? others.without(RequestFields.TTL).without(RequestFields.EXPIRES) : others).and(said);
@@ -85,14 +85,14 @@ final class KeyRequests {
         return RequestOptions.read(operation, key, OPTIONS.get(operation), field -> members.get(field.name()));
     }
 
-    /** Does what is asked for; yields its answer in JSON. A key without a value is no failure. */
+    /** Runs a request and yields its response as JSON. Reading a key without a value is not a failure. */
     Future<byte[]> answer(Caller caller, KeyRequest request) {
         return request.operation().isWrite()
                 ? write(caller, request, Abandonment.NEVER, Waits.NONE)
                 : get(caller, request, Waits.NONE, KeyRequests::json);
     }
 
-    /** The answer to a read, whether the key has a value or not. */
+    /** Encodes the response to a read, whether or not the key has a value. */
     static byte[] json(ReadAnswer answer) {
         return AnswerJson.isFound(answer)
                 ? AnswerJson.foundWithETag(answer, answer.contextOrNull())
@@ -100,8 +100,8 @@ final class KeyRequests {
     }
 
     /**
-     * Does what is asked for; yields what HTTP would have answered in JSON, with its status as the first member. A key without a
-     * value is a failure, as it is there.
+     * Runs a request and yields the JSON that the HTTP API would return, with the status as the first field. As in the
+     * HTTP API, reading a key without a value is a failure.
      */
     Future<byte[]> answerWithStatus(Caller caller, KeyRequest request, Abandonment abandonment, Waits waits) {
         return request.operation().isWrite()
@@ -116,7 +116,7 @@ final class KeyRequests {
                 });
     }
 
-    /** The status of what {@link #answerWithStatus} yielded. */
+    /** Extracts the status from a response of {@link #answerWithStatus}. */
     static int status(byte[] answer) {
         return Arrays.equals(answer, 0, SEVERAL.length, SEVERAL, 0, SEVERAL.length) ? 300 : 200;
     }
@@ -151,7 +151,11 @@ final class KeyRequests {
         return returnsValue ? AnswerJson.taken(answer, context(answer)) : AnswerJson.deleted(answer, context(answer));
     }
 
-    /** @param start the brace, a member and its comma */
+    /**
+     * Inserts a field at the start of a JSON object.
+     *
+     * @param start the opening brace, the field and its comma
+     */
     static byte[] withFirst(byte[] start, byte[] answer) {
         byte[] whole = Arrays.copyOf(start, start.length + answer.length - 1);
         System.arraycopy(answer, 1, whole, start.length, answer.length - 1);

@@ -33,9 +33,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The store for any verticle of the same Vert.x, in JSON objects. A message may have the members that {@link
- * RequestFields} has for its operation. Replies have the shapes of {@link AnswerJson}; whatever goes wrong is a reply
- * {@code {"error": problem}}, unless the message asks for a failed one by the header {@value #FAIL}.
+ * The event bus API, which offers the store to any verticle in the same Vert.x instance. A message is a JSON object
+ * with the fields that {@link RequestFields} defines for its operation, and replies have the shapes of
+ * {@link AnswerJson}. An error is sent as the reply {@code {"error": problem}}, unless the header {@value #FAIL} asks
+ * for a failed reply instead.
  */
 public final class KvBusRoutes {
     private static final String WHAT = "The message";
@@ -50,10 +51,10 @@ public final class KvBusRoutes {
     private final BusFollowers followers;
     private final List<MessageConsumer<?>> consumers = new ArrayList<>();
     private final Promise<Void> finished = Promise.promise();
-    /** Requests under way, and one more for as long as others are taken. */
+    /** The number of requests in progress, plus one for as long as new requests are accepted. */
     private int open = 1;
 
-    /** To be made, started and stopped on one context. */
+    /** Creates the routes, which must be created, started and stopped on the same context. */
     public KvBusRoutes(Vertx vertx, KvorumConfig config, Clock clock, FollowerLimit limit) {
         this.vertx = vertx;
         this.addresses = new Addresses(config.node().id());
@@ -78,15 +79,15 @@ public final class KvBusRoutes {
         serve("batch", true, body -> BatchMessage.answer(body, gateway));
     }
 
-    /** Ends all watches and waiting reads, as {@link WatchGateway#stop} does. Other requests are still taken. */
+    /** Ends all watches and long polls, like {@link WatchGateway#stop}. Other requests are still accepted. */
     public Future<Void> endFollowers() {
         return watches.stop();
     }
 
     /**
-     * Takes no more requests. To be called after {@link #endFollowers}.
+     * Stops accepting requests. Call it after {@link #endFollowers}.
      *
-     * @return completes when those under way are answered, at the latest when their {@code timeoutMs} is over
+     * @return completes when the requests in progress have been answered, at the latest after their {@code timeoutMs}
      */
     public Future<Void> stop() {
         consumers.forEach(MessageConsumer::unregister);
@@ -123,7 +124,8 @@ public final class KvBusRoutes {
     }
 
     private void serve(String name, boolean write, Function<Object, Future<JsonObject>> work) {
-        // Of this Vert.x alone: in a clustered one another node of the same id would get every other request.
+        // The consumer is local, because in a clustered Vert.x another node with the same id would get every other
+        // request.
         consumers.add(vertx.eventBus().localConsumer(addresses.kv(name), message -> answer(message, write, work)));
     }
 
@@ -143,7 +145,7 @@ public final class KvBusRoutes {
                     refuse(message, write, InternalErrors.known("An event bus request", done.cause()));
                 }
             } finally {
-                // Whatever became of the reply: one that never ended would keep the node from stopping.
+                // Count the request as finished even if the reply failed, or it would keep the node from stopping.
                 ended();
             }
         });

@@ -11,13 +11,15 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
- * Lets writes of large values pass a few at a time, in the order they came. All at once they would fill the loop, the log's
- * batches and the calls to the peers, and every small request would wait for megabytes of theirs. Used on one event loop.
+ * A FIFO queue that lets only a few large writes run at a time. All at once, they would fill the event loop, the log's
+ * batches and the calls to peers, and every small request would wait behind megabytes of data. Used on one event loop.
  */
 final class LargeWriteLimiter {
-    /** So many bytes may be inside together; a larger write is inside alone. */
+    /** The maximum total size of the running writes. A larger write runs alone. */
     private static final int TOGETHER_BYTES = 1024 * 1024;
-    /** One that takes longer, for a peer does not answer for example, does not hold up the others any more. */
+    /**
+     * A write that runs longer than this, for example because a peer does not respond, no longer holds up the others.
+     */
     private static final long INSIDE_MILLIS = 100;
 
     private final Scheduler scheduler;
@@ -32,9 +34,9 @@ final class LargeWriteLimiter {
     private record Waiting(int bytes, Promise<Void> turn) {}
 
     /**
-     * Does the work when its turn comes.
+     * Runs a write when its turn comes. A small write runs at once.
      *
-     * @param patienceMillis fails with DEADLINE_EXPIRED when it has not come by then
+     * @param patienceMillis how long the write may wait for its turn before it fails with DEADLINE_EXPIRED
      */
     <T> Future<T> pass(int bytes, long patienceMillis, Supplier<Future<T>> work) {
         if (bytes <= Record.SMALL_BYTES) {
@@ -60,7 +62,10 @@ final class LargeWriteLimiter {
         letIn();
     }
 
-    /** A loop, also for those that are through at once: there may be thousands, and each would call for the next. */
+    /**
+     * Starts the waiting writes that fit. Iterates instead of recursing, because thousands of writes may each finish at
+     * once and start the next.
+     */
     private void letIn() {
         if (lettingIn) {
             return;

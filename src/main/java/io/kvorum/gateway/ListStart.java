@@ -5,8 +5,9 @@ import io.kvorum.request.ListEntry;
 import java.util.List;
 
 /**
- * Lets a list begin at a key, although members only list what comes after one. They are asked for what follows a text just before the
- * key, and whatever lies between the two is dropped. So the calls between nodes are those that every release understands.
+ * The inclusive lower bound of a list, built on the exclusive cursor that members support. Members are asked for the
+ * keys after a string just before the bound, and any keys between the two are dropped. The calls between nodes thus
+ * stay the ones that every release understands.
  */
 final class ListStart {
     private static final String HIGHEST = Character.toString(Character.MAX_CODE_POINT);
@@ -23,8 +24,9 @@ final class ListStart {
     }
 
     /**
-     * Only keys that go on behind this text, and so hold U+10FFFF, lie between it and the key. It keeps all but the key's last character,
-     * so it lies in the same subdirectory as a key inside one, and before a subdirectory that the key names.
+     * Returns a string that sorts just before the key. Only keys that extend this string, and so contain U+10FFFF, lie
+     * between the two. The string keeps all but the key's last character, so it lies in the same subdirectory as a key
+     * inside one, and before a subdirectory that the key names.
      */
     private static String justBefore(String key) {
         int last = key.codePointBefore(key.length());
@@ -36,7 +38,7 @@ final class ListStart {
         return head + Character.toString(lower) + HIGHEST;
     }
 
-    /** The entries of a page that do not come before the key, which may be null. */
+    /** Drops the entries of a page that sort before the key. A null key drops nothing. */
     static List<ListEntry> from(String key, List<ListEntry> entries) {
         int first = 0;
         while (key != null

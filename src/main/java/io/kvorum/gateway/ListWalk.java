@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * One client's list, page after page, for as long as that takes: the client's timeout is for each page. Used where the bus is, one
- * page at a time.
+ * One client's scan of a key list, page by page. The client's timeout applies to each page, so the whole scan may take
+ * any time. Used on the context of its bus, one page at a time.
  */
 public final class ListWalk {
     private static final int MAX_COUNTED = 10_000;
@@ -31,18 +31,18 @@ public final class ListWalk {
     private final RequestOptions options;
     private final long timeoutMillis;
     private final boolean partial;
-    /** Null without a delimiter. */
+    /** The grouping of keys into subdirectories; null if the request has no delimiter. */
     private final Directory directory;
-    /** Those that may have more keys. */
+    /** The prefixes that may still have keys to list. */
     private final Queue<String> prefixes;
 
     private String after;
-    /** Whether some keys had too few replicas for any page so far. */
+    /** Whether any page so far had too few replicas for some of its keys. */
     private boolean incomplete;
 
     /**
-     * @param options of {@link io.kvorum.request.Operation#LIST}
-     * @param prefixes of the keys that are shown, in their order; none begins with another
+     * @param options the options of {@link io.kvorum.request.Operation#LIST}
+     * @param prefixes the prefixes of the keys to list, in key order; none is a prefix of another
      */
     ListWalk(NodeBus bus, RequestRules rules, Clock clock, RequestOptions options, List<String> prefixes) {
         this.partial = !prefixes.contains(ListRequest.prefix(options));
@@ -55,12 +55,12 @@ public final class ListWalk {
         this.after = ListStart.cursor(options.get(RequestFields.FROM), options.get(RequestFields.AFTER));
     }
 
-    /** Whether it leaves out the keys that the caller may not read. */
+    /** Whether the list omits keys because the caller may not read them. */
     public boolean isPartial() {
         return partial;
     }
 
-    /** The next page, which has a key unless it is the last; null after that. */
+    /** Yields the next page, or null after the last page. Only the last page can be empty. */
     public Future<ListAnswer> next(int limit) {
         if (prefixes.isEmpty()) {
             return Future.succeededFuture();
@@ -69,7 +69,10 @@ public final class ListWalk {
         return fill(List.of(), limit, deadline);
     }
 
-    /** Goes from prefix to prefix until the page is full. With values it has those of one only, which are bounded in bytes. */
+    /**
+     * Fills a page from successive prefixes. A page with values draws on only one prefix, so that its size in bytes
+     * stays bounded.
+     */
     private Future<ListAnswer> fill(List<ListEntry> before, int limit, long deadline) {
         return ask(limit - before.size(), deadline).compose(page -> {
             incomplete |= page.incomplete();
@@ -111,9 +114,9 @@ public final class ListWalk {
     }
 
     /**
-     * All that was asked for in one JSON object: a page, or how many keys there are.
+     * Yields the whole response as one JSON object: either a page or the number of keys.
      *
-     * @param counting is run now and then while keys are counted, which may take minutes
+     * @param counting runs periodically while keys are counted, which may take minutes
      */
     public Future<byte[]> answer(Runnable counting) {
         return options.has(RequestFields.COUNT)

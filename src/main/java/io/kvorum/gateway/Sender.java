@@ -5,9 +5,12 @@ import io.kvorum.request.Abandonment;
 import io.kvorum.request.Waits;
 import java.util.function.Function;
 
-/** Who sent a long request. Each part of it asks anew, for an account may have been revoked since the request began. */
+/**
+ * The sender of a long-running request, such as a batch or a watch. Each part of the request looks the caller up again,
+ * because the account may have been revoked since the request began.
+ */
 public interface Sender {
-    /** Whoever uses the event bus, which is trusted. */
+    /** The sender of event bus messages, which are trusted. */
     Sender TRUSTED = new Sender() {
         @Override
         public <T> T asCaller(Function<Caller, T> part) {
@@ -15,19 +18,24 @@ public interface Sender {
         }
     };
 
-    /** Runs a part for the caller as it is now; throws {@link io.kvorum.failure.KvorumException} when that is refused. */
+    /**
+     * Runs part of the request with the caller's current rights; throws {@link io.kvorum.failure.KvorumException} if
+     * the caller is refused.
+     */
     <T> T asCaller(Function<Caller, T> part);
 
-    /** Tells whether the sender has given up on a write that has been read by now, and that has this timeout. */
+    /**
+     * Returns a check of whether the sender has abandoned a write that has just been read and has the given timeout.
+     */
     default Abandonment abandonment(long timeoutMillis) {
         return Abandonment.NEVER;
     }
 
-    /** Times one more read or write of the request. */
+    /** Returns the recorder of wait times for one more read or write of the request. */
     default Waits waits() {
         return Waits.NONE;
     }
 
-    /** Hears of each item of a batch as soon as it has its result. */
+    /** Called for each batch item as soon as it has its result. */
     default void itemEnded(ItemOutcome outcome) {}
 }

@@ -15,19 +15,21 @@ import io.vertx.core.Promise;
 import java.util.function.Supplier;
 
 /**
- * A read that waits while {@code ifNoneMatch} names the key's value, or without it while there is none. Used on one event loop.
+ * A long poll: a read that waits while the key's value matches {@code ifNoneMatch} or, without that option, while the
+ * key has no value. Used on one event loop.
  *
  * <ol>
- *   <li>It reads, and answers if there is nothing to wait for.
- *   <li>It follows the key, beginning with its state. So it also hears of a change that came between the read and the watch.
- *   <li>When the watch shows a change, or the time is over, it reads again. Only reads are answered, so {@code r} holds.
+ *   <li>It reads the key, and responds if there is nothing to wait for.
+ *   <li>It watches the key, starting with the current state, so it also sees a change between the read and the watch.
+ *   <li>When the watch shows a change or the wait times out, it reads again. The response always comes from a read, so
+ *       {@code r} holds.
  * </ol>
  */
 public final class WaitingRead {
     private static final long FIRST_RETRY_MILLIS = 2;
     private static final long LONGEST_RETRY_MILLIS = 1_000;
 
-    /** Null to wait for any value. */
+    /** The ETags that the client already has; null to wait for any value. */
     private final ETags known;
 
     private final long waitMillis;
@@ -36,7 +38,7 @@ public final class WaitingRead {
     private final Supplier<Watch> follower;
     private final Promise<ReadAnswer> answer = Promise.promise();
 
-    /** Null until the first read has been answered. */
+    /** The watch on the key; null until the first read has completed. */
     private Watch watch;
 
     private Scheduler.Cancellable deadline = () -> {};
@@ -44,7 +46,7 @@ public final class WaitingRead {
     private long retryMillis = FIRST_RETRY_MILLIS;
     private boolean reading;
     private boolean timeIsOver;
-    /** Whether the watch has named the key since its last {@code resync}. */
+    /** Whether the watch has reported the key since its last {@code resync}. */
     private boolean named;
     /** Whether the key, as the watch last showed it, ends the wait. */
     private boolean changed;
@@ -61,12 +63,12 @@ public final class WaitingRead {
         this.follower = follower;
     }
 
-    /** The last read. Fails as a read does, and when the key cannot be followed. */
+    /** The result of the final read. Fails if a read fails, or if the key cannot be watched. */
     public Future<ReadAnswer> answer() {
         return answer.future();
     }
 
-    /** The client has gone away. A read that is under way may still be answered. */
+    /** Stops waiting because the client has gone. A read in progress may still complete the result. */
     public void cancel() {
         timeIsOver = true;
         if (!reading) {
@@ -109,13 +111,13 @@ public final class WaitingRead {
         } else if (watch == null) {
             follow();
         } else if (changed && !answer.future().isComplete()) {
-            // The read began before the change, or asked a replica that lags. No further event need come.
+            // The read began before the change, or reached a lagging replica. Retry, because no further event may come.
             retry = scheduler.after(retryMillis, this::readIfChanged);
             retryMillis = Math.min(2 * retryMillis, LONGEST_RETRY_MILLIS);
         }
     }
 
-    /** @param etag null for siblings, which only {@code *} names */
+    /** @param etag null for siblings, which only {@code *} matches */
     private boolean endsWait(boolean hasValue, String etag) {
         if (known == null) {
             return hasValue;

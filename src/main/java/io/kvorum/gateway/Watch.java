@@ -14,11 +14,13 @@ import io.vertx.core.Promise;
 import java.util.List;
 
 /**
- * One follower, whose events are pulled. It ends when the protocol says so, its caller loses the right, the node stops, or its owner
- * closes it. Used on one event loop.
+ * One client's watch, whose events are pulled from the coordinator. It ends when the watch protocol ends it, the caller
+ * loses the right to it, the node stops, or its owner closes it. Used on one event loop.
  */
 public final class Watch {
-    /** The protocol answers within 5 seconds, so this only ends a question that was lost. */
+    /**
+     * The timeout of a bus request. The watch protocol responds within 5 seconds, so only a lost message runs into it.
+     */
     private static final long ANSWER_MILLIS = 15_000;
 
     private final NodeBus bus;
@@ -27,7 +29,7 @@ public final class Watch {
     private final Future<Long> follower;
     /** Completes with the events that end the stream. */
     private final Promise<WatchEvents> end = Promise.promise();
-    /** The answer to the pull that is under way; null between two. */
+    /** The result of the pull in progress; null between pulls. */
     private Promise<WatchEvents> pull;
 
     Watch(NodeBus bus, Sender sender, WatchRequest request) {
@@ -39,7 +41,7 @@ public final class Watch {
         follower.onFailure(this::fail);
     }
 
-    /** Fails when the protocol refuses the watch, which has then ended. */
+    /** Completes when the watch has started. Fails if the protocol refuses the watch, which has then ended. */
     public Future<Void> started() {
         return follower.mapEmpty();
     }
@@ -53,7 +55,7 @@ public final class Watch {
         return pull != null;
     }
 
-    /** The next events, one pull at a time. Never fails: a failure is the last event. */
+    /** Pulls the next events; only one pull may be in progress. Never fails: a failure becomes the last event. */
     public Future<WatchEvents> next() {
         if (end.future().isComplete()) {
             return end.future();
@@ -72,7 +74,7 @@ public final class Watch {
         try {
             WatchGateway.authorize(sender, request);
         } catch (KvorumException refused) {
-            // Even a refusal that may pass is final here: the caller has to log in anew.
+            // Even a retryable refusal is final here, because the caller has to authenticate again.
             end(List.of(new WatchEvent.Failed(refused)));
             return;
         }
@@ -83,13 +85,15 @@ public final class Watch {
         }
     }
 
-    /** Ends the watch: with {@code stale} if the failure may pass, else with {@code error}. */
+    /**
+     * Ends the watch, with a {@code stale} event if the failure is retryable and with an {@code error} event otherwise.
+     */
     public void fail(Throwable failure) {
         KvorumException cause = InternalErrors.known("A watch", RequestRules.ofRead(failure));
         end(List.of(cause.code().retryable() ? new WatchEvent.Stale(cause) : new WatchEvent.Failed(cause)));
     }
 
-    /** Ends the watch without a further event. Harmless when it has ended. */
+    /** Ends the watch without a further event. Does nothing if the watch has already ended. */
     public void close() {
         end(List.of());
     }
@@ -110,7 +114,7 @@ public final class Watch {
         }
     }
 
-    /** The failure that the last of these events tells of; null when it is no {@code stale} or {@code error}. */
+    /** Returns the failure in the last event, or null if that event is neither {@code stale} nor {@code error}. */
     public static KvorumException failureOrNull(WatchEvents events) {
         WatchEvent last = events.events().isEmpty()
                 ? null

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The watches and waiting reads of one event loop: checks their rights, counts them, and ends them when the node stops. */
+/**
+ * The entry point for the watches and long polls of one event loop. It authorizes and counts them, and ends them when
+ * the node stops.
+ */
 public final class WatchGateway {
     private static final long LAST_MARK_MILLIS = 1_500;
 
@@ -40,7 +43,7 @@ public final class WatchGateway {
     private final Map<SharedRead, Promise<ReadAnswer>> plannedReads = new HashMap<>();
     private boolean stopped;
 
-    /** What waiting reads must agree in to share a read. */
+    /** The properties that long polls must have in common to share one read. */
     private record SharedRead(String key, RequestOptions options, long timeoutMillis) {}
 
     public WatchGateway(NodeBus bus, Gateway gateway, Clock clock, Scheduler scheduler, FollowerLimit limit) {
@@ -52,11 +55,11 @@ public final class WatchGateway {
     }
 
     /**
-     * Begins a watch, which its owner must close.
+     * Opens a watch, which its owner must close.
      *
-     * @param key null to follow the prefix among the options
-     * @param options of {@link Operation#WATCH}
-     * @throws KvorumException when the caller lacks the right, or the node takes no more followers
+     * @param key the key to watch; null to watch the prefix in the options
+     * @param options the options of {@link Operation#WATCH}
+     * @throws KvorumException if the caller lacks the right, or the node accepts no more followers
      */
     public Watch open(Sender sender, String key, RequestOptions options) {
         if (key != null && options.get(RequestFields.PREFIX) != null) {
@@ -82,7 +85,10 @@ public final class WatchGateway {
         return watch;
     }
 
-    /** A follower of a part of its prefix would be told {@code synced} of a picture with holes, so it needs all of it. */
+    /**
+     * Checks the sender's right to a watch. A prefix watch needs the whole prefix, or {@code synced} would vouch for an
+     * incomplete view.
+     */
     static void authorize(Sender sender, WatchRequest request) {
         sender.<Void>asCaller(caller -> {
             if (request.exact()) {
@@ -95,14 +101,14 @@ public final class WatchGateway {
     }
 
     /**
-     * Begins a read whose options have {@link RequestFields#WAIT}.
+     * Starts a long poll, that is, a read whose options include {@link RequestFields#WAIT}.
      *
-     * @param timeoutMillis of each read that it makes
+     * @param timeoutMillis the timeout of each underlying read
      * @param waits runs when the first read has shown that there is something to wait for
      */
     public WaitingRead read(Sender sender, String key, RequestOptions options, long timeoutMillis, Runnable waits) {
-        // How long it waits and for what is nothing to a read; that it waits at all decides the level that the read
-        // needs.
+        // The wait's duration and ETags do not affect the underlying read. The option itself stays, because it
+        // determines the level that the read needs.
         SharedRead shared = new SharedRead(
                 key, options.without(RequestFields.IF_NONE_MATCH).with(RequestFields.WAIT, 0L), timeoutMillis);
         RequestOptions ofWatch = RequestOptions.NONE.with(RequestFields.STATE, true);
@@ -117,8 +123,9 @@ public final class WatchGateway {
     }
 
     /**
-     * One write wakes all who wait for its key, so those of one turn of the loop share a read. It begins after the last of them has
-     * asked, so none gets an older answer than its own read would have had.
+     * Schedules a read that the long polls of one loop turn share, because one write wakes all long polls on its key.
+     * The read starts after the last of them has asked, so none gets an older result than its own read would have
+     * returned.
      */
     private Future<ReadAnswer> readSoon(Caller caller, SharedRead read) {
         Gateway.authorize(caller, Operation.GET, read.key());
@@ -139,10 +146,10 @@ public final class WatchGateway {
     }
 
     /**
-     * Takes no more watches and waits, and ends those that there are. They get a last {@code synced} first: with an older id, a
-     * follower of a cluster that restarts node by node would have to read all keys again.
+     * Stops accepting watches and long polls, and ends the open ones. They first get a final {@code synced} event. With
+     * an older event id, a follower of a cluster in a rolling restart would have to read all keys again.
      *
-     * @return completes when they have ended; never fails
+     * @return completes when all have ended; never fails
      */
     public Future<Void> stop() {
         stopped = true;

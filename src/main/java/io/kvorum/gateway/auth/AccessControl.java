@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows of who may come in, as its files say at present, and what it remembers of those who came. A node has one for
- * all its servers. Callable from any thread.
+ * A node's access control state: the accounts, secrets and keys currently in its files, and what it remembers of past
+ * callers, such as failed logins. All servers of a node share one instance. Callable from any thread.
  */
 public final class AccessControl {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
@@ -40,7 +40,7 @@ public final class AccessControl {
     private volatile Accounts accounts = Accounts.NONE;
     private volatile boolean hasAccounts;
 
-    /** Reads nothing yet. */
+    /** Creates the state without reading any file; see {@link #watch(FileWatch, Vertx)}. */
     public AccessControl(KvorumConfig config, Clock clock, MeterRegistry meters) {
         this.config = config;
         this.audit = new Audit(clock);
@@ -63,9 +63,9 @@ public final class AccessControl {
     }
 
     /**
-     * Reads the files that the settings name, now and when they change. Blocks.
+     * Reads the configured files now, and again whenever they change. Blocks.
      *
-     * @throws IllegalArgumentException when one of them is of no use
+     * @throws IllegalArgumentException if a file is unusable
      */
     public void watch(FileWatch files, Vertx vertx) {
         if (config.access().accountsFile() != null) {
@@ -103,7 +103,7 @@ public final class AccessControl {
         Accounts before = accounts;
         clientNames.take(now);
         accounts = now;
-        // Never back: a file that was emptied by mistake must not open the door.
+        // The flag is never reset, because a file emptied by mistake must not turn access control off.
         if (!now.isEmpty()) {
             hasAccounts = true;
         }
@@ -141,13 +141,16 @@ public final class AccessControl {
         return hasAccounts && config.access().required();
     }
 
-    /** Whether the routes for nodes refuse who does not prove to be one. Accounts would be worth nothing without that. */
+    /**
+     * Whether the internal routes refuse a caller that does not prove to be a node. Without that, accounts would
+     * protect nothing.
+     */
     public boolean refusesUnprovenNodes() {
         return config.tls().mode() == TlsMode.REQUIRED
                 || (config.access().required() && (hasAccounts || signatures != null));
     }
 
-    /** Whether nodes can know each other by their certificates. */
+    /** Whether a CA is configured, so that nodes can identify each other by their certificates. */
     public boolean hasAuthority() {
         return config.tls().isOn() && config.tls().authoritiesFile() != null;
     }
@@ -157,7 +160,7 @@ public final class AccessControl {
         return hasAuthority() && config.tls().mode() == TlsMode.REQUIRED;
     }
 
-    /** The same on nodes that let in the same callers; null on one without accounts. */
+    /** A digest that is equal on nodes that admit the same callers; null on a node without accounts. */
     public String digest() {
         if (!hasAccounts) {
             return null;
@@ -165,7 +168,7 @@ public final class AccessControl {
         return jwts == null ? accounts.digest() : accounts.digest() + "+" + jwts.digest();
     }
 
-    /** Counts a refusal, and puts it on the audit trail. */
+    /** Counts a refusal, and records it in the audit trail. */
     public void refused(String source, Caller caller, String route, String requestId, KvorumException why) {
         Counter.builder("kvorum.access.refused")
                 .description("Requests and batch items denied by access control")
@@ -194,7 +197,7 @@ public final class AccessControl {
         return handovers;
     }
 
-    /** Null without a secret of the cluster. */
+    /** The verifier of signed calls; null if no cluster secret is configured. */
     public Signatures signatures() {
         return signatures;
     }
@@ -203,7 +206,7 @@ public final class AccessControl {
         return failedLogins;
     }
 
-    /** Null without an identity provider. */
+    /** The verifier of JWTs; null if no identity provider is configured. */
     Jwts jwts() {
         return jwts;
     }
@@ -212,12 +215,12 @@ public final class AccessControl {
         return accounts;
     }
 
-    /** Whether an account has this common name, or had it since the node started. */
+    /** Whether an account has this common name, or has had it since the node started. */
     public boolean isClientName(String commonName) {
         return clientNames.contains(commonName);
     }
 
-    /** Whether a node that is no member yet must have the cluster's secret, whatever its certificate. */
+    /** Whether a node that is not yet a member must have the cluster secret, whatever its certificate. */
     public boolean asksNewcomersForSecret() {
         return signatures != null && config.access().required();
     }
@@ -230,7 +233,7 @@ public final class AccessControl {
         plain.increment();
     }
 
-    /** Whether a request gets in that names no account and proves no node. */
+    /** Whether to admit a request that is authenticated neither as an account nor as a node. */
     public boolean acceptAnonymous(Need need) {
         if (need.isForNodesOnly() ? refusesUnprovenNodes() : refusesAnonymous()) {
             return false;

@@ -12,7 +12,10 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import java.security.MessageDigest;
 
-/** Finds the account of a request: that of its token, else that of its certificate. Used on one event loop. */
+/**
+ * Authenticates client requests, by bearer token if there is one and by client certificate otherwise. Used on one event
+ * loop.
+ */
 public final class Authenticator {
     private static final String BEARER = "Bearer ";
 
@@ -23,12 +26,12 @@ public final class Authenticator {
     private final MessageDigest digest = Tokens.newDigest();
 
     /**
-     * The last good token of each connection, at a place that others may share. A connection mostly sends the same one again, and to hash
-     * it would take a fiftieth of a read's time.
+     * A cache of each connection's last valid token, in a slot that other connections may share. A connection usually
+     * repeats the same token, and hashing it would take a fiftieth of a read's time.
      */
     private final Login[] lastLogins = new Login[REMEMBERED];
 
-    /** No record, which would print the token. */
+    /** A cached login. It is not a record, because a record's string form would print the token. */
     private static final class Login {
         private final String header;
         private final Accounts among;
@@ -40,7 +43,7 @@ public final class Authenticator {
             this.account = account;
         }
 
-        /** In constant time: the other may be a stranger's guess. */
+        /** Compares in constant time, because the other header may be an attacker's guess. */
         boolean hasHeader(String other) {
             if (other.length() != header.length()) {
                 return false;
@@ -59,12 +62,12 @@ public final class Authenticator {
     }
 
     /**
-     * The account; null when the request names none.
+     * Returns the caller's account, or null if the request names none.
      *
-     * @param header of authorization, null without one
-     * @param certified null without a certificate
+     * @param header the Authorization header; null if absent
+     * @param certified the client's certificate; null if there is none
      * @param connection any object that is the same for all requests of a connection
-     * @throws KvorumException UNAUTHENTICATED when it names one that does not hold, or TOO_MANY_FAILED_LOGINS
+     * @throws KvorumException UNAUTHENTICATED if the credentials are not valid, or TOO_MANY_FAILED_LOGINS
      */
     public Caller account(String header, Certified certified, String address, Object connection, Need need) {
         Login last = header == null ? null : lastLogins[place(connection)];
@@ -78,7 +81,10 @@ public final class Authenticator {
         return account == null ? null : valid(account, Caller.Kind.CERTIFICATE, need);
     }
 
-    /** Counts the failure of a request with a token as a failed login; null when it is none. */
+    /**
+     * Counts the failure of a request with a token as a failed login and returns the penalty, or returns null if it is
+     * not a failed login.
+     */
     public FailedLogins.Penalty penalty(String address, Throwable failure) {
         return failure instanceof KvorumException refusal
                         && refusal.code() == FailureCode.UNAUTHENTICATED
@@ -102,7 +108,8 @@ public final class Authenticator {
         }
         if (control.jwts() != null && token.indexOf('.') >= 0) {
             Caller claimed = control.jwts().caller(token, sha256, address, need);
-            // An account goes before the claims, so that the operator can narrow or revoke what a provider grants.
+            // An account takes precedence over the claims, so that the operator can narrow or revoke what a provider
+            // grants.
             Account named = accounts.ofJwtSubject(claimed.name());
             return named == null ? claimed : valid(named, Caller.Kind.JWT, need);
         }

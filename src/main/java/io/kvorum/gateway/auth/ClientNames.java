@@ -9,14 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The common names that are known to be those of clients: an account has them, revoked or not, or had them since the node started.
- * Taking an account away must not give its certificate more rights. Callable from any thread.
+ * The certificate common names known to belong to clients: those that an account, revoked or not, has or has had since
+ * the node started. Deleting an account must not give its certificate more rights, by letting it pass for a node's.
+ * Callable from any thread.
  */
 final class ClientNames {
     private static final Logger LOG = LoggerFactory.getLogger(ClientNames.class);
     private static final int MAX_REMOVED = 10_000;
 
-    /** The oldest first. */
+    /** The common names of deleted accounts, oldest first. */
     private final Set<String> removed = new LinkedHashSet<>();
 
     private Accounts accounts = Accounts.NONE;

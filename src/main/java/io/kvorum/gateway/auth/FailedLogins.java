@@ -8,11 +8,11 @@ import io.netty.util.NetUtil;
 import java.util.HexFormat;
 
 /**
- * Slows down a source whose logins fail. Good requests are never held up, not even those of the same source, which may be a proxy
- * for many. Callable from any thread.
+ * A throttle that delays the responses to failed logins from one source address. Valid requests are never delayed, even
+ * from the same address, which may be a proxy for many clients. Callable from any thread.
  */
 public final class FailedLogins {
-    /** A person who mistypes feels nothing. */
+    /** The number of failures without a delay, so that a person who mistypes notices nothing. */
     private static final int FREE = 10;
 
     private static final int MAX = 30;
@@ -26,7 +26,7 @@ public final class FailedLogins {
         strikes = new Strikes(clock, MAX, FORGIVEN_MILLIS);
     }
 
-    /** What to answer, and how much later. */
+    /** The refusal to send for a failed login, and how long to delay it. */
     public record Penalty(KvorumException refusal, long delayMillis) {}
 
     /** Counts a failed login from this IP address. */
@@ -43,7 +43,10 @@ public final class FailedLogins {
                 FailureCode.TOO_MANY_FAILED_LOGINS, "Too many failed logins from this address" + rest);
     }
 
-    /** With IPv6 one machine has a whole network to choose from. */
+    /**
+     * The source under which an address is counted. IPv6 addresses count by network, because one machine can choose
+     * from a whole network.
+     */
     static String source(String address) {
         byte[] bytes = address.indexOf(':') < 0 ? null : NetUtil.createByteArrayFromIpAddressString(address);
         return bytes == null ? address : HexFormat.of().formatHex(bytes, 0, IPV6_NETWORK_BYTES);

@@ -18,14 +18,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The public keys of an identity provider, which tell whether it has signed a JWT. Immutable. */
+/** The public keys of an identity provider, used to verify the signatures of its JWTs. Immutable. */
 final class JwtKeys {
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----[^-]+-----END \\1-----");
     private static final Map<String, String> BY_CURVE =
             Map.of("P-256", "ES256", "P-384", "ES384", "P-521", "ES512", "Ed25519", "EdDSA");
     private static final List<String> RSA_ALGORITHMS = List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
-    /** Of public keys alone: with {@code none} or a shared secret, whoever can check a token can make one. */
+    /**
+     * Public-key algorithms only. With {@code none} or a shared secret, any party that can verify a token can also
+     * forge one.
+     */
     private static final List<String> ALGORITHMS = Stream.concat(
                     RSA_ALGORITHMS.stream(), BY_CURVE.values().stream().sorted())
             .toList();
@@ -36,9 +39,9 @@ final class JwtKeys {
     private final List<Key> keys = new ArrayList<>();
 
     /**
-     * Reads a JWKS or PEM.
+     * Reads the keys from JWKS or PEM text.
      *
-     * @throws IllegalArgumentException with what is wrong, as the end of a sentence about the file
+     * @throws IllegalArgumentException if the text is unusable; the message completes a sentence about the file
      */
     JwtKeys(Vertx vertx, String text) {
         if (text.strip().startsWith("{")) {
@@ -66,7 +69,10 @@ final class JwtKeys {
         }
     }
 
-    /** Providers list keys for encryption too. A key that names no algorithm serves all that it fits. */
+    /**
+     * Adds a JWK, unless it is one of the encryption keys that providers also list. A key that names no algorithm
+     * serves all that it fits.
+     */
     private void addJwk(Vertx vertx, JsonObject jwk) {
         boolean hasKey = jwk.containsKey("n") || jwk.containsKey("x");
         if (!hasKey || !allows(jwk, "use", "sig")) {
@@ -95,7 +101,7 @@ final class JwtKeys {
                         .toList();
     }
 
-    /** PEM names no algorithm, so the key serves all that it fits. */
+    /** Adds a PEM key for every algorithm that it fits, because PEM names no algorithm. */
     private void addPem(Vertx vertx, String pem) {
         for (String algorithm : ALGORITHMS) {
             verifier(
@@ -108,7 +114,10 @@ final class JwtKeys {
         }
     }
 
-    /** For the signature alone: a token is kept once it is checked, so its times are judged with every request. */
+    /**
+     * Creates a verifier that ignores expiry. A verified token is cached, so its validity period is checked separately
+     * on every request.
+     */
     private static Optional<JWTAuth> verifier(Vertx vertx, JWTAuthOptions key) {
         try {
             return Optional.of(JWTAuth.create(vertx, key.setJWTOptions(new JWTOptions().setIgnoreExpiration(true))));
@@ -117,7 +126,7 @@ final class JwtKeys {
         }
     }
 
-    /** The claims of a token that one of the keys has signed; else null. */
+    /** Returns the token's claims if one of the keys signed it, and null otherwise. */
     JsonObject claims(String token) {
         String[] parts = token.split("\\.", -1);
         try {
@@ -129,7 +138,7 @@ final class JwtKeys {
                     && keys.stream()
                             .filter(key -> key.algorithm().equals(header.getString("alg")))
                             .filter(key -> id == null || key.id() == null || id.equals(key.id()))
-                            // With keys in memory the answer is there at once.
+                            // The keys are in memory, so the future is already complete.
                             .anyMatch(key -> key.verifier()
                                     .authenticate(new TokenCredentials(token))
                                     .succeeded());

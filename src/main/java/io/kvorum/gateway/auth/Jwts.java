@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Takes the JWTs of an identity provider for accounts. To check a signature takes as long as ten to a hundred requests, so what
- * came of it is kept, under the token's SHA-256. Callable from any thread.
+ * Authenticates callers by the JWTs of an identity provider. Verifying a signature takes as long as ten to a hundred
+ * requests, so the result is cached under the token's SHA-256. Callable from any thread.
  */
 final class Jwts {
     private static final int MAX_KEPT = 10_000;
@@ -29,20 +29,24 @@ final class Jwts {
     private final Clock clock;
     private final long leewayMillis;
     private final Strikes forgeries;
-    /** The one that was used last stands at the end. */
+    /** The LRU cache of verdicts, with the most recently used last. */
     private final Map<ByteBuffer, Verdict> kept = new LinkedHashMap<>(16, 0.75f, true);
 
     private JwtKeys keys;
     private volatile String digest;
 
-    /** @param fault why the token is refused at any time, else null */
+    /**
+     * The cached result of verifying a token.
+     *
+     * @param fault why the token is invalid regardless of the time; null if it is not
+     */
     private record Verdict(Caller caller, double fromMillis, double untilMillis, String fault) {
         static Verdict refused(String fault) {
             return new Verdict(null, 0, 0, fault);
         }
     }
 
-    /** @param leewayMillis how far the provider's clock may be from this one */
+    /** @param leewayMillis how far the provider's clock may differ from this node's */
     Jwts(JwtConfig config, Clock clock, long leewayMillis) {
         this.config = config;
         this.clock = clock;
@@ -50,7 +54,7 @@ final class Jwts {
         this.forgeries = new Strikes(clock, MAX_FORGERIES, FORGIVEN_MILLIS);
     }
 
-    /** Goes by the keys of this file from now on. */
+    /** Replaces the keys with those in the given file content, and clears the cache. */
     void take(Vertx vertx, String file) {
         JwtKeys read = new JwtKeys(vertx, file);
         synchronized (this) {
@@ -68,9 +72,9 @@ final class Jwts {
     }
 
     /**
-     * Whom a token stands for: its {@code sub}, with the rights that it claims.
+     * Returns the caller that a token stands for: its {@code sub}, with the rights that it claims.
      *
-     * @param address from which it came
+     * @param address the IP address that the token came from
      * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED or TOO_MANY_FAILED_LOGINS
      */
     synchronized Caller caller(String token, byte[] sha256, String address, Need need) {
@@ -122,8 +126,9 @@ final class Jwts {
     }
 
     /**
-     * Null when there is none. A dot may lead into an object or be part of a name, as in {@code resource_access.kv.example.com.roles}.
-     * The path as one name comes first, then each dot from the left.
+     * Returns the claim at a path, or null if there is none. A dot may select a nested object or be part of a name, as
+     * in {@code resource_access.kv.example.com.roles}. The whole path is tried as one name first, and then split at
+     * each dot from the left.
      */
     private static Object claim(JsonObject claims, String path) {
         if (claims.containsKey(path)) {
@@ -140,7 +145,7 @@ final class Jwts {
         return null;
     }
 
-    /** Of an array, or of a string with spaces as {@code scope} is one. */
+    /** The words of a claim, which is an array or, like {@code scope}, a space-separated string. */
     private static List<String> words(Object claim) {
         if (claim instanceof JsonArray array) {
             return array.stream()

@@ -5,27 +5,35 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import java.util.Map;
 
-/** Who may use one method of a route. No route is without one. */
+/** The access requirement of one method of a route. Every route has one. */
 public enum Need {
-    /** Anybody: the probes and the OpenAPI document. */
+    /** Open to all callers: the probes and the OpenAPI document. */
     NOTHING(null),
-    /** Anybody who comes as the API demands, and not under a foreign host name: the files of the console. */
+    /**
+     * Any caller that meets the API's transport requirements and does not use a foreign host name: the console's files.
+     */
     OWN_HOST(null),
-    /** An account; the gateway asks whether it may read the key. */
+    /** An account; the gateway checks whether it may read the key. */
     READ(Rights.READ),
-    /** An account; the gateway asks whether it may write the key. */
+    /** An account; the gateway checks whether it may write the key. */
     WRITE(Rights.WRITE),
-    /** An account; the gateway asks for each item. */
+    /** An account; the gateway checks its rights for each item. */
     READ_OR_WRITE(Rights.READ + " or " + Rights.WRITE),
     MONITOR(Rights.MONITOR),
     ADMIN(Rights.ADMIN),
-    /** Also a node of the cluster's making that was never let go; the route sees that it asks for itself. */
+    /**
+     * An admin, or a node with the cluster's credentials that was never removed. The route checks that such a node asks
+     * only for itself.
+     */
     ADMIN_OR_NEWCOMER(Rights.ADMIN),
     MEMBER_OR_READ(Rights.READ),
     MEMBER(Need.OF_MEMBERS),
-    /** Also a node of the cluster's making that looks for the members, to ask one of them to take it in. */
+    /** A member, or a node with the cluster's credentials that is discovering the members in order to join. */
     MEMBER_OR_NEWCOMER(Need.OF_MEMBERS),
-    /** Also such a node that tells of a later member list: it may have joined while this one was down. */
+    /**
+     * A member, or a node with the cluster's credentials that announces a newer member list: it may have joined while
+     * this node was down.
+     */
     MEMBER_OR_NEWS(Need.OF_MEMBERS);
 
     public static final String OF_MEMBERS = "member";
@@ -36,7 +44,7 @@ public enum Need {
         this.right = right;
     }
 
-    /** What a refusal says is missing. */
+    /** The right that a refusal names as missing. */
     public String right() {
         return right;
     }
@@ -49,7 +57,7 @@ public enum Need {
         return this == ADMIN_OR_NEWCOMER || this == MEMBER_OR_READ || isForNodesOnly();
     }
 
-    /** The refusal of somebody who is not known. */
+    /** Creates the refusal for a caller that could not be authenticated. */
     public KvorumException unauthenticated(String why) {
         return new KvorumException(FailureCode.UNAUTHENTICATED, why, Map.of("right", right));
     }

@@ -8,9 +8,12 @@ import io.kvorum.protocol.SignedCall;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Checks the calls that other nodes have signed with the cluster's secret. Callable from any thread. */
+/** The verifier of calls that other nodes have signed with the cluster secret. Callable from any thread. */
 public final class Signatures {
-    /** A node whose clock is wrong should go on serving reads; and this matters only for calls from before this node's start. */
+    /**
+     * How old a signature may be, beyond the allowed clock skew. The limit is generous so that a node with a wrong
+     * clock keeps serving reads, and it matters only for replays of calls from before this node started.
+     */
     private static final long MIN_AGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     private final Clock clock;
@@ -35,9 +38,9 @@ public final class Signatures {
     }
 
     /**
-     * Checks the signature in the header of a call.
+     * Verifies the signature header of a call.
      *
-     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED when it is wrong, old or used up
+     * @throws io.kvorum.failure.KvorumException UNAUTHENTICATED if the signature is wrong, too old or replayed
      */
     public SignedCall verify(String header, SignedCall.Head head) {
         SignedCall call = SignedCall.verify(secrets, header, head);
@@ -56,7 +59,7 @@ public final class Signatures {
         return call;
     }
 
-    /** The body, if it is the one that was signed; else throws UNAUTHENTICATED. */
+    /** Returns the body if it matches the call's signature, and throws UNAUTHENTICATED otherwise. */
     public static byte[] signedBody(SignedCall call, byte[] body) {
         if (!call.hasBody(body)) {
             throw Need.MEMBER.unauthenticated("The request body does not match its signature");

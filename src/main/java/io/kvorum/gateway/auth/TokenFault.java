@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Why a bearer token was refused. The problem document says it in the member {@value #MEMBER}. */
+/** The reason why a bearer token was refused, which the problem document gives in the field {@value #MEMBER}. */
 public enum TokenFault {
-    /** Unknown, forged, for somebody else, or of an account that has ended. */
+    /** The token is unknown, forged or meant for another service, or its account is revoked or expired. */
     INVALID,
-    /** A JWT that would do but for its {@code exp}. */
+    /** A JWT that is valid except for its {@code exp}. */
     EXPIRED,
-    /** A JWT that would do but for its {@code nbf}. */
+    /** A JWT that is valid except for its {@code nbf}. */
     NOT_YET_VALID;
 
     private static final String MEMBER = "tokenFault";
@@ -21,7 +21,7 @@ public enum TokenFault {
         return refusal.facts().containsKey(MEMBER);
     }
 
-    /** Whether the token is the provider's own and only its time is wrong: its sender has guessed nothing. */
+    /** Whether the token is genuine and only outside its validity period, in which case its sender was not guessing. */
     static boolean isOnlyUntimely(KvorumException refusal) {
         return isCauseOf(refusal) && !INVALID.word().equals(refusal.facts().get(MEMBER));
     }

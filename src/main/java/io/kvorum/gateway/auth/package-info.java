@@ -1,2 +1,5 @@
-/** Who a caller is: {@link io.kvorum.gateway.auth.Authenticator} finds it out by what the node's files of access say. */
+/**
+ * Authentication: {@link io.kvorum.gateway.auth.Authenticator} identifies a caller from the node's account and key
+ * files.
+ */
 package io.kvorum.gateway.auth;
