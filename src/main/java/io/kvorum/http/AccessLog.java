@@ -14,21 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One line for each request of a client, and at debug for each call of another node. It names the route's pattern, and the key
- * only where the configuration says so: keys are users' data. A request that failed has its code there, and one that is not the
- * client's mistake the detail.
+ * The request log: one line for each client request and, at debug level, for each call from another node. A line names
+ * the route's pattern, and includes the key only if configured to, because keys are user data. A failed request has its
+ * error code in the line, and also the detail if the failure is not the client's fault.
  */
 final class AccessLog {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.http");
     static final int SERVER_ERROR = 500;
 
-    /** At info these would be most of the log, and say nothing that the client's line at its coordinator does not. */
+    /**
+     * The prefix of calls between nodes. At info level they would fill most of the log, and add nothing to the
+     * coordinator's line for the request.
+     */
     private static final String BETWEEN_NODES = "/internal/";
 
-    /** A detail may hold what another node answered. */
+    /** The maximum length of a logged detail, which may quote another node's response. */
     private static final int MAX_DETAIL = 1_000;
 
-    /** As long as a key may be by default. */
+    /** The maximum length of a logged key, equal to the default limit on keys. */
     private static final int MAX_KEY = 1_024;
 
     private final RequestLog which;
@@ -41,7 +44,7 @@ final class AccessLog {
         this.slow = new SlowRequests(config.slowMs(), clock);
     }
 
-    /** Says whether it wrote a line, which then stands in for the usual one. */
+    /** Logs a request if it was slow, and returns whether it did. That line replaces the usual one. */
     boolean logIfSlow(ServerExchange exchange, int status, long nanos) {
         if (!slow.admit(nanos)) {
             return false;
@@ -70,7 +73,7 @@ final class AccessLog {
         if (!which.covers(worst)) {
             return;
         }
-        // Each level by its own method: the other way makes a builder for every event.
+        // Each level is logged by its own method, because the fluent API allocates a builder for every event.
         if (worst >= SERVER_ERROR && !isExpected(problem)) {
             LOG.warn(line(exchange, status, nanos));
         } else if (exchange.pattern().startsWith(BETWEEN_NODES) || isRoutineProbe(exchange)) {
@@ -82,20 +85,25 @@ final class AccessLog {
         }
     }
 
-    /** Why the request failed, or else one of its items; null if neither did. */
+    /** The failure of the request, or else of one of its items; null if there was none. */
     private static KvorumException problem(ServerExchange exchange) {
         FailedItems items = exchange.failedItems();
         return exchange.problem() != null || items == null ? exchange.problem() : items.example();
     }
 
-    /** Each client and load balancer sends these up to twice a second. */
+    /**
+     * Whether the request is a successful health probe, which each client and load balancer sends up to twice a second.
+     */
     private static boolean isRoutineProbe(Exchange exchange) {
         return exchange.problem() == null
                 && (exchange.pattern().equals("/health/live")
                         || exchange.pattern().equals("/health/usable"));
     }
 
-    /** Every node starts and stops, and a cache may run at its quota all day: nobody has to do anything about either. */
+    /**
+     * Whether a failure needs no action from an operator: every node starts and stops, and a cache may run at its quota
+     * all day.
+     */
     static boolean isExpected(KvorumException problemOrNull) {
         return problemOrNull != null
                 && (problemOrNull.code() == FailureCode.NOT_READY
@@ -118,7 +126,7 @@ final class AccessLog {
         return problem == null ? line : line + why(problem);
     }
 
-    /** The names of accounts are plain; the subject of a JWT may be any text. */
+    /** The caller's name for the log. Account names need no escaping, but the subject of a JWT may be any text. */
     private static String account(Caller caller) {
         return switch (caller.kind()) {
             case TOKEN, CERTIFICATE -> caller.name();
@@ -132,7 +140,9 @@ final class AccessLog {
         return problem.code().status() < SERVER_ERROR ? code : code + " detail=\"" + plain(problem.getMessage()) + '"';
     }
 
-    /** The key as its text, told apart from every other one: what could end the quotes or the line is escaped as in JSON. */
+    /**
+     * Decodes and quotes a key unambiguously. Characters that could end the quotes or the line are escaped as in JSON.
+     */
     static String quoted(String rawKey) {
         return inQuotes(text(rawKey));
     }
@@ -153,7 +163,7 @@ final class AccessLog {
         return quoted.append(end < key.length() ? "\"..." : "\"").toString();
     }
 
-    /** As it came when it stands for no text. */
+    /** Percent-decodes a key, or returns it unchanged if it is malformed. */
     private static String text(String rawKey) {
         try {
             return PercentEncoding.decode(rawKey);
@@ -162,7 +172,10 @@ final class AccessLog {
         }
     }
 
-    /** Without what could pass for the end of the detail, or for a line of its own: details may hold others' words. */
+    /**
+     * Truncates a detail and replaces characters that could fake its end or a new log line, because a detail may quote
+     * untrusted text.
+     */
     private static String plain(String detail) {
         StringBuilder plain = new StringBuilder(detail);
         plain.setLength(Math.min(detail.length(), MAX_DETAIL));
@@ -184,7 +197,7 @@ final class AccessLog {
         };
     }
 
-    /** Three decimals, without the cost of a formatter. */
+    /** Formats a duration as milliseconds with three decimals, without the cost of a formatter. */
     static String millis(long nanos) {
         long micros = nanos / 1_000;
         int fraction = (int) (micros % 1_000);

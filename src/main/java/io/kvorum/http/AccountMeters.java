@@ -6,7 +6,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts by account. No label comes from a client, and their number is bounded. Used on one event loop. */
+/**
+ * A counter for each account. No label value is chosen by a client, and the number of values is bounded. Used on one
+ * event loop.
+ */
 final class AccountMeters {
     static final int MAX_ACCOUNTS = 100;
 
@@ -34,7 +37,10 @@ final class AccountMeters {
                 "Key-value requests with a batch counted as its items, by account");
     }
 
-    /** No account has parentheses in its name. The subjects of JWTs are unbounded, and may name people. */
+    /**
+     * Counts one event for the caller. Labels in parentheses cannot collide with account names. JWT callers share one
+     * label, because their subjects are unbounded and may identify people.
+     */
     void count(Caller caller) {
         Counter counter =
                 switch (caller.kind()) {

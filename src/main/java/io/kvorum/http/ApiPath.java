@@ -12,24 +12,24 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One line of the route table: a path and what its methods do. */
+/** One entry of the route table: a path and the handlers of its methods. */
 final class ApiPath {
     private final String pattern;
     private final Audience audience;
     private final PathMeters meters;
     private final Map<HttpMethod, Route> routes = new LinkedHashMap<>();
 
-    /** @param pattern as it stands in metrics and the log, for example {@code /kv/:key} */
+    /** @param pattern the path as it appears in metrics and the log, for example {@code /kv/:key} */
     ApiPath(String pattern, Audience audience, PathMeters meters) {
         this.pattern = pattern;
         this.audience = audience;
         this.meters = meters;
     }
 
-    /** One method of the path: who may use it, and what it does. */
+    /** One method of a path: its access requirement and its handler. */
     record Route(Need need, ApiHandler handler) {}
 
-    /** Also answers HEAD, without the body. */
+    /** Adds a GET route, which also serves HEAD, without the body. */
     ApiPath get(Need need, ApiHandler handler) {
         return on(HttpMethod.GET, need, handler);
     }
@@ -75,12 +75,15 @@ final class ApiPath {
         return routes.containsKey(method);
     }
 
-    /** As the header {@code Allow} lists them. */
+    /** The supported methods, formatted for the {@code Allow} header. */
     String methods() {
         return String.join(", ", routes.keySet().stream().map(HttpMethod::name).toList());
     }
 
-    /** What the request's method does; throws {@link KvorumException} METHOD_NOT_ALLOWED when the path lacks it. */
+    /**
+     * Returns the route for the request's method; throws {@link KvorumException} METHOD_NOT_ALLOWED if the path has
+     * none.
+     */
     Route route(Exchange exchange) {
         Route route = routes.get(exchange.method());
         if (route == null) {

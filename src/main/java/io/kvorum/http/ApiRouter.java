@@ -36,17 +36,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The route table. */
+/** The route table of the HTTP API, which dispatches each request to its handler. */
 final class ApiRouter implements Handler<HttpServerRequest> {
-    /** At the end of a pattern: the rest of the raw path, whatever it holds. */
+    /** A pattern suffix that matches the rest of the raw path, whatever it contains. */
     static final String KEY = ":key";
 
-    /** Where there is no key behind the slash, all keys are meant. */
+    /** The key route with an empty key, which means all keys. */
     private static final String ALL = "/kv/";
 
     private static final CharSequence KEY_CHECKSUM = HttpHeaders.createOptimized(KeyChecksum.HEADER);
 
-    /** The calls by which a node becomes known. They show no keys; all others are for members alone. */
+    /** The calls by which a node introduces itself. They reveal no keys; all other calls are for members only. */
     private static final Map<PeerCall<?, ?>, Need> FIRST_CALLS = Map.of(
             PeerCalls.TOPOLOGY,
             Need.MEMBER_OR_NEWCOMER,
@@ -104,7 +104,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
                 .post(Need.ADMIN, cluster::setLayout);
         path(Audience.CLUSTER, "/cluster/layout/cancel").post(Need.ADMIN, cluster::cancelMove);
         path(Audience.CLUSTER, "/cluster/ring").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::ring));
-        // Clients route by it. It names no node, so any account may ask.
+        // Clients route their requests by these ranges. The response names no node, so any account may read it.
         path(Audience.CLUSTER, "/cluster/ranges")
                 .get(Need.READ_OR_WRITE, cluster.show(new GetCluster(), ClusterJson::ranges));
         path(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);
@@ -142,7 +142,6 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         }
     }
 
-    /** The whole table. */
     List<ApiPath> paths() {
         return List.copyOf(paths);
     }
@@ -155,7 +154,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         } else {
             router.route(pattern).handler(context -> {
                 RequestTarget target = RequestTarget.of(context.request().uri());
-                // Vert.x Web resolves dots and slashes first; a path that is not literally this one is another.
+                // Vert.x Web normalizes dots and slashes before matching, but only the literal path counts as a match.
                 if (target.path().equals(pattern)) {
                     exchanges.run(path, context.request(), target);
                 } else {
@@ -192,7 +191,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         }
     }
 
-    /** The path that ends in a key; null when the target is none of these. */
+    /** Returns the matching path among those that end in a key; null if none matches. */
     private ApiPath keyed(RequestTarget target) {
         for (ApiPath path : keyed) {
             int prefix = path.pattern().length() - KEY.length();

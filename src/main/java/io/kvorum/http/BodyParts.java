@@ -7,7 +7,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 
-/** Sends a body that is already complete; {@link BodyStream} sends the others. */
+/**
+ * The writer of response bodies that are already complete. {@link BodyStream} writes those that are produced while they
+ * are sent.
+ */
 final class BodyParts {
     private static final int WRITTEN_TOGETHER = 64 * 1024;
 
@@ -19,8 +22,8 @@ final class BodyParts {
     }
 
     /**
-     * Small parts go together, for each write is a call of the kernel and a packet; and there is never more in the
-     * socket's queue than it takes: a batch of large records must not be in memory twice.
+     * Writes the parts from the given index on. Small parts are combined, because each write costs a system call and a
+     * packet. Writing pauses while the socket's queue is full, so that a batch of large records is not in memory twice.
      */
     private static Future<Void> writeParts(HttpServerResponse response, List<byte[]> parts, int from) {
         int next = from;

@@ -14,8 +14,8 @@ import io.vertx.core.http.HttpVersion;
 import java.util.function.Supplier;
 
 /**
- * Sends a body that is made meanwhile. The next piece is asked for once the socket has taken the one before: so a slow reader takes
- * little memory, and holds up nobody else.
+ * The writer of a response body that is produced while it is sent. The next piece is requested only after the socket
+ * has accepted the previous one, so a slow reader uses little memory and delays no other client.
  */
 final class BodyStream {
     private final HttpServerRequest request;
@@ -25,15 +25,16 @@ final class BodyStream {
     private final boolean surely;
     private final Supplier<Future<byte[]>> rest;
     private final Promise<Void> sent = Promise.promise();
-    /** Null unless the request came in HTTP/1.0, which has no chunks. */
+    /** Marks a truncated body by a TCP reset. Null unless the request uses HTTP/1.0, which has no chunked encoding. */
     private ResetOnClose reset;
 
     /**
-     * Nothing is sent yet.
+     * Creates a stream without sending anything.
      *
-     * @param memory null when whoever makes the pieces bounds their memory
-     * @param surely whether the answer tells of writes, which are done: then it needs no leave to take memory
-     * @param rest yields piece after piece, null after the last; none is modified afterwards
+     * @param memory the budget that the pieces count against; null if their producer limits their memory
+     * @param surely whether the response reports writes that are already done, in which case its memory is never
+     *     refused
+     * @param rest yields one piece after another, and null after the last; a piece is never modified afterward
      */
     BodyStream(
             HttpServerRequest request,
@@ -49,11 +50,11 @@ final class BodyStream {
         this.rest = rest;
     }
 
-    /** Sends all of it; fails when a piece could not be made or sent, and then the body has no end. */
+    /** Sends the whole body. Fails if a piece could not be produced or sent, which leaves the body unterminated. */
     Future<Void> send(byte[] first) {
         if (request.version() == HttpVersion.HTTP_1_0) {
             reset = ResetOnClose.of(request.connection());
-            // Vert.x grants a wish for keep-alive just before this handler runs, although only a close can end the
+            // Vert.x grants a request for keep-alive just before this handler runs, although only a close can end the
             // body.
             response.headersEndHandler(last -> response.headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
         }
@@ -87,7 +88,8 @@ final class BodyStream {
                 .onSuccess(piece -> {
                     if (piece == null) {
                         // This may run inside the flush of the last piece, where Netty ignores another flush. A server
-                        // that shuts down closes right behind the end, which would then be lost.
+                        // that is shutting down closes the connection right after the end of the body, which would then
+                        // be lost.
                         scheduler.soon(() -> end().onComplete(sent));
                     } else {
                         write(piece);

@@ -13,8 +13,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Collects a streamed answer for HTTP/1.0, which has no chunks. With a length, every reader and every proxy notices when it is cut. A
- * longer one stays a stream, of which only a reset tells that it was cut ({@link BodyStream}). Used on one event loop.
+ * A buffer that collects a streamed response for HTTP/1.0, which has no chunked encoding. With a content length, every
+ * client and proxy notices a truncated body. A response too long to buffer stays a stream, whose truncation shows only
+ * as a TCP reset ({@link BodyStream}). Used on one event loop.
  */
 final class CollectedAnswer {
     static final int MAX_BYTES = 8 << 20;
@@ -27,7 +28,10 @@ final class CollectedAnswer {
     private final Promise<Answer> answer = Promise.promise();
     private long bytes;
 
-    /** @param memory is told how many bytes more wait here, and may refuse by a {@link KvorumException} */
+    /**
+     * @param memory receives the number of additional bytes buffered, and may refuse them by throwing a
+     *     {@link KvorumException}
+     */
     CollectedAnswer(Exchange exchange, Answer stream, boolean overTls, LongConsumer memory) {
         this.exchange = exchange;
         this.stream = stream;
@@ -35,7 +39,10 @@ final class CollectedAnswer {
         this.memory = memory;
     }
 
-    /** Yields what is to be sent instead of the stream. Never fails for a batch, whose answers tell of writes that are done. */
+    /**
+     * Yields the response to send in place of the stream. Never fails for a batch, whose response reports writes that
+     * are already done.
+     */
     Future<Answer> collect() {
         add(stream.parts().get(0));
         return answer.future();
@@ -51,7 +58,7 @@ final class CollectedAnswer {
         try {
             requireRoom(piece.length);
         } catch (KvorumException noRoom) {
-            // Over TLS nginx takes a reset for an orderly end, and nothing else shows that a list is whole.
+            // Over TLS, nginx treats a reset as an orderly close, and nothing else shows whether a list is complete.
             if (overTls && !exchange.mayWrite()) {
                 answer.fail(noRoom);
             } else {

@@ -19,10 +19,12 @@ final class ConsoleRoutes {
     private static final String BARE = "/console";
     private static final String FOLDER = BARE + "/";
 
-    /** Relative, so that it also holds where a proxy serves the node below a path. */
+    /** The redirect target. It is relative, so that it also works when a proxy serves the node under a path prefix. */
     private static final String LOCATION = "console/";
 
-    /** The page shows users' keys and values, and holds a token: nothing may run in it but its own files. */
+    /**
+     * Security headers. The page shows users' keys and values and holds a token, so only its own files may run in it.
+     */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; connect-src 'self';"
@@ -46,13 +48,16 @@ final class ConsoleRoutes {
         return isOn;
     }
 
-    /** The answer to every request for the console while it is off. */
+    /** The error for every console request while the console is disabled. */
     static KvorumException turnedOff() {
         return new KvorumException(
                 FailureCode.NO_SUCH_ROUTE, "The console is disabled on this node; set http.console=true to enable it");
     }
 
-    /** Whether the request is for the console. One for {@code /} is only when a browser sent it, and the console is on. */
+    /**
+     * Whether the request is for the console. A request for {@code /} counts only if a browser sent it and the console
+     * is enabled.
+     */
     boolean takes(HttpServerRequest request, RequestTarget target) {
         String path = target.path();
         return path.startsWith(FOLDER) || path.equals(BARE) || (isOn && path.equals("/") && asksForPage(request));

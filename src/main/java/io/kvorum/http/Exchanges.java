@@ -27,16 +27,19 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.TimeUnit;
 
-/** All requests under way: admits them, runs them, and sees them end. Used on one event loop. */
+/**
+ * The life cycle of one server's requests: admits each request, runs its handler, and records its completion. Used on
+ * one event loop.
+ */
 final class Exchanges {
     /**
-     * The status of a request whose client did not wait for it, as in nginx: it went away, or named a deadline that was too short.
-     * Never on the wire.
+     * The status recorded, as in nginx, for a request whose client did not wait: it disconnected, or set a timeout that
+     * was too short. Never sent to a client.
      */
     static final int CLIENT_GONE = 499;
 
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** How long the rest of a refused request may take to come before the connection ends. */
+    /** How long the rest of a refused request may take to arrive before the connection is closed. */
     private static final long REST_SECONDS = 5;
 
     private final Clock clock;
@@ -57,8 +60,8 @@ final class Exchanges {
     private long lastAnswerNanos;
 
     /**
-     * @param scheduler of the same event loop
-     * @param reserved connections that serve not everybody
+     * @param scheduler the scheduler of the same event loop
+     * @param reserved the connections beyond the limit, which serve only other nodes and probes
      */
     Exchanges(
             KvorumConfig config,
@@ -122,22 +125,22 @@ final class Exchanges {
         return date;
     }
 
-    /** Whether the connections will be closed soon. */
+    /** Whether the node is stopping, and so will close its connections soon. */
     boolean isStopping() {
         return health.status() == HealthSource.Status.STOPPING;
     }
 
-    /** Whether clients have been answered a moment ago, or wait for it. */
+    /** Whether a client request is in progress, or a response was sent within the last second. */
     boolean isBusy() {
         return admission.requests() > 0 || clock.nanoTime() - lastAnswerNanos < MOMENT_NANOS;
     }
 
-    /** How long ago a client or a forwarding node was last answered. */
+    /** The time since the last response to a client or a forwarding node. */
     long quietMillis() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - lastAnswerNanos);
     }
 
-    /** Runs the request to its answer. Never throws. */
+    /** Runs a request and sends its response. Never throws. */
     void run(ApiPath path, HttpServerRequest request, RequestTarget target) {
         ServerExchange exchange = open(path, request, target);
         Future<Answer> answer;
@@ -159,7 +162,8 @@ final class Exchanges {
             return Future.succeededFuture(Answer.empty());
         }
         ApiPath.Route route = path.route(exchange);
-        // Before all bounds: a stranger must not take the room of those who belong.
+        // Authenticate before applying any limit, so that an unknown caller cannot use up the capacity of legitimate
+        // callers.
         exchange.visit().enter(route.need());
         if (!isWelcomePage) {
             WebPages.requireNoPost(request, path.pattern());
@@ -179,11 +183,11 @@ final class Exchanges {
         }
     }
 
-    /** Answers a request that belongs to no path, or that could not be parsed. */
+    /** Refuses a request that matches no path, or that could not be parsed. */
     void refuse(ApiPath path, HttpServerRequest request, KvorumException why) {
         ServerExchange exchange = open(path, request, RequestTarget.of(request.uri()));
         try {
-            // A node of a later version must be able to believe that this one lacks a call.
+            // Sign the refusal, so that a node of a later release can trust that this node lacks the call.
             exchange.visit().takeSignature();
             exchange.fail(why);
         } catch (KvorumException forged) {
@@ -191,7 +195,7 @@ final class Exchanges {
         }
     }
 
-    /** As {@link #refuse}, and looks at nothing that comes on the connection behind this request. */
+    /** Like {@link #refuse}, but also closes the connection, ignoring any later request on it. */
     void refuseLast(ApiPath path, HttpServerRequest request, KvorumException why) {
         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         request.connection().shutdown(REST_SECONDS, TimeUnit.SECONDS);
@@ -215,7 +219,7 @@ final class Exchanges {
         }
     }
 
-    /** A request that was admitted no longer counts among those under way. */
+    /** Releases the admission slot of a request. */
     void releasePlace() {
         admission.release();
         lastAnswerNanos = clock.nanoTime();
@@ -226,7 +230,7 @@ final class Exchanges {
         accountOperations.count(batch.caller());
     }
 
-    /** @param latencyNanos the part of {@code nanos} that the request did not spend following keys */
+    /** @param latencyNanos the part of {@code nanos} that the request did not spend waiting as a watch or long poll */
     void ended(ServerExchange exchange, ApiPath path, int status, long nanos, long latencyNanos) {
         path.meters().record(exchange.method().name(), status, latencyNanos);
         boolean isOfKeys = path.audience() == Audience.DATA;

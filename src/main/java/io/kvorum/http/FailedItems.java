@@ -22,7 +22,7 @@ final class FailedItems {
         return count;
     }
 
-    /** Null if none failed. */
+    /** The failure to show in the log; null if no item failed. */
     KvorumException example() {
         return example;
     }

@@ -54,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP API of a node, ready to be put on a server. Made and used on one event loop; a node may have several, which count
- * together what the node's limits are about.
+ * A node's HTTP API, ready to be attached to a server. Created and used on one event loop. A node may have several
+ * instances, which share the counters behind the node's limits.
  */
 public final class HttpApi {
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
@@ -69,17 +69,17 @@ public final class HttpApi {
     private final Connections connections;
 
     /**
-     * @param bus leads to the coordinator of this loop
-     * @param readGate which keys this node may answer reads of
-     * @param serving the same for all servers of the node
-     * @param topology the topology in force, null before the node knows it; asked with every internal call
-     * @param layout the one in force, null before the node knows it
-     * @param incarnations this node's life and those it knows, null before it knows them
-     * @param levels the levels that this node speaks and uses, null before it knows them
-     * @param taken calls that the node has taken; the same for all of its servers
-     * @param load what all servers of the node have under way together
-     * @param access who may come in; the same for all servers of the node
-     * @param version of this software, for {@code /health}
+     * @param bus the bus to this loop's coordinator
+     * @param readGate decides for which keys this node may serve reads
+     * @param serving the serving check, shared by all servers of the node
+     * @param topology the current topology, null until the node knows it; queried on every internal call
+     * @param layout the current layout, null until the node knows it
+     * @param incarnations this node's incarnation and those known of other nodes, null until the node knows them
+     * @param levels the levels that this node supports and uses, null until the node knows them
+     * @param taken the calls that the node has already accepted, shared by all servers of the node
+     * @param load the combined load of all servers of the node
+     * @param access the access control state, shared by all servers of the node
+     * @param version the software version, for {@code /health}
      */
     public HttpApi(
             Vertx vertx,
@@ -129,12 +129,15 @@ public final class HttpApi {
                 new ConsoleRoutes(config.http().console()));
     }
 
-    /** On another thread: to put all figures into words takes milliseconds, for which every request would wait. */
+    /**
+     * Scrapes the metrics on a worker thread. Formatting them takes milliseconds, which would delay every request on
+     * the loop.
+     */
     private static Future<String> scraped(Vertx vertx, PrometheusMeterRegistry meters) {
         return vertx.executeBlocking(meters::scrape);
     }
 
-    /** Where to listen, and the bounds that the decoder keeps. */
+    /** The server's listen address and the limits of its HTTP decoder. */
     public HttpServerOptions serverOptions() {
         return new HttpServerOptions()
                 .setHost(config.http().host())
@@ -142,19 +145,19 @@ public final class HttpApi {
                 .setAcceptBacklog(BACKLOG)
                 .setMaxInitialLineLength(config.limits().uriBytes())
                 .setMaxHeaderSize(config.limits().headerBytes())
-                // One protocol to bound and to test; every client speaks it.
+                // HTTP/1 only: a single protocol to limit and to test, which every client supports.
                 .setHttp2ClearTextEnabled(false)
-                // Nothing here is a web socket, and what would see to their compression looks at every request.
+                // The API has no WebSockets, and their compression handler would inspect every request.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false);
     }
 
-    /** Sets all handlers of a server that does not listen yet. */
+    /** Sets all handlers of a server that is not listening yet. */
     public HttpServer attachTo(HttpServer server) {
         return attachTo(server, channel -> {});
     }
 
-    /** The same, with something between HTTP and each socket: TLS. */
+    /** Sets all handlers of a server, and lets {@code below} add a layer, such as TLS, between HTTP and each socket. */
     public HttpServer attachTo(HttpServer server, Consumer<Channel> below) {
         return server.requestHandler(router)
                 .invalidRequestHandler(this::refuseUnreadable)
@@ -166,27 +169,30 @@ public final class HttpApi {
         return router.paths();
     }
 
-    /** Ends all watches and waiting reads, which would keep a server from shutting down, and takes no more. */
+    /** Ends all watches and long polls, which would keep the server from shutting down, and accepts no more. */
     public Future<Void> endFollowers() {
         return watches.stop();
     }
 
-    /** Whether clients use it right now. */
+    /** Whether clients are using this API right now. */
     public boolean isBusy() {
         return exchanges.isBusy();
     }
 
-    /** How long ago a client or a forwarding node was last answered. */
+    /** The time since the last response to a client or a forwarding node. */
     public long quietMillis() {
         return exchanges.quietMillis();
     }
 
-    /** To be called when its server has closed. */
+    /** Stops this API's timer. Call it after the server has closed. */
     public void close() {
         exchanges.pauses().stop();
     }
 
-    /** The decoder gave up on what came: say why, and hang up, for nobody knows where the next request begins. */
+    /**
+     * Refuses a request that the decoder could not parse, and closes the connection because the start of the next
+     * request is unknown.
+     */
     private void refuseUnreadable(HttpServerRequest request) {
         request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         exchanges.refuse(unreadable, request, unreadable(request.decoderResult().cause()));

@@ -24,14 +24,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The OpenAPI document. Routes, rights, request fields and failure codes come from their tables. The template adds what no table
- * knows: summaries, examples and the shapes of answers. There, {@code x-operations} names the operations whose fields a route takes,
- * and {@code x-failures} the statuses that it has beyond those of every route.
+ * The generator of the OpenAPI document. Routes, rights, request fields and failure codes come from their tables in the
+ * code. A template adds the rest: summaries, examples and response schemas. In the template, {@code x-operations} names
+ * the operations whose fields a route takes, and {@code x-failures} lists the route's error statuses beyond those that
+ * every route has.
  */
 final class OpenApi {
     private static final String TEMPLATE = "openapi-template.json";
 
-    /** A request may get these before it reaches its route. */
+    /** The error statuses that a request may get before it reaches its route. */
     private static final Set<Integer> FAILURES_OF_EVERY_ROUTE = Set.of(400, 403, 404, 405, 414, 431, 500, 501, 503);
 
     private static final Set<Integer> FAILURES_OF_LOGINS = Set.of(401, 429);
@@ -40,7 +41,7 @@ final class OpenApi {
 
     private final Supplier<List<ApiPath>> paths;
 
-    /** Made at the first request, so that it costs a node's start nothing. */
+    /** The document, generated on the first request so that it does not slow the node's startup. */
     private volatile byte[] document;
 
     OpenApi(Supplier<List<ApiPath>> paths) {
@@ -82,7 +83,7 @@ final class OpenApi {
         }
     }
 
-    /** Takes the routes of the path out of {@code described}. */
+    /** Builds the OpenAPI path item of a path, and removes the path's routes from {@code described}. */
     private static JsonObject pathItem(ApiPath path, JsonObject described) {
         JsonObject item = new JsonObject();
         path.routes().forEach((method, route) -> {
@@ -171,7 +172,7 @@ final class OpenApi {
         return new JsonArray(codes.stream().map(FailureCode::code).toList());
     }
 
-    /** Removes a list from the object; an absent one is empty. */
+    /** Removes an array from the object and returns its elements; an absent array counts as empty. */
     private static Stream<Object> take(JsonObject object, String name) {
         JsonArray list = object.getJsonArray(name, new JsonArray());
         object.remove(name);

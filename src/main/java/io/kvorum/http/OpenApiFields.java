@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The table of request fields as OpenAPI's parameters and request bodies. */
+/** The translation of the table of request fields into OpenAPI parameters and request bodies. */
 final class OpenApiFields {
     private OpenApiFields() {}
 
-    /** The names, among the components, of the parameters that a route with these operations takes. */
+    /** The component names of the parameters that a route with these operations takes. */
     static Stream<String> parameters(List<Operation> operations, boolean hasKeyInPath) {
         // A watch has either a key or a prefix.
         RequestField<?> excluded = hasKeyInPath ? RequestFields.PREFIX : RequestFields.KEY;
@@ -75,7 +75,10 @@ final class OpenApiFields {
         return JsonObject.of("type", "object", "properties", properties, "additionalProperties", false);
     }
 
-    /** Where a node takes a number or a string, the one type that holds every value: code generators do badly with unions. */
+    /**
+     * The schema of a field. A field that accepts a number or a string gets the one type that holds every value,
+     * because code generators handle unions badly.
+     */
     private static JsonObject schema(RequestField<?> field) {
         return switch (field.kind()) {
             case ANY -> new JsonObject();
@@ -87,7 +90,7 @@ final class OpenApiFields {
         };
     }
 
-    /** Without the links to the manual, which lead nowhere from here. */
+    /** A field's description, without its links to the manual, which would be broken in this document. */
     private static String description(RequestField<?> field) {
         String text = field.description().replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1");
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ". Accepts " + field.range();

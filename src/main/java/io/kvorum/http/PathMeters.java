@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latencies of one path, or of the items of batches, by method and status. Timers are made when first needed and then found by index: looking one
- * up by its labels would cost more than many a request. Used on one event loop.
+ * The latency timers of one path, or of batch items, by method and status. A timer is created on first use and then
+ * found by index, because a lookup by labels would cost more than many requests do. Used on one event loop.
  */
 final class PathMeters {
     static final String NAME = "kvorum.http.requests";
@@ -52,7 +52,10 @@ final class PathMeters {
         this.tags = tags;
     }
 
-    /** An item has the method and status that it would have as a request of its own, so that queries can add up both. */
+    /**
+     * The timers of batch items. An item has the method and status that it would have as a single request, so that
+     * queries can add up both.
+     */
     static PathMeters ofBatchItems(MeterRegistry registry) {
         return new PathMeters(registry, ITEMS_NAME, "Count and latency of the items of HTTP batches", Tags.empty());
     }

@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What must hold of a request's head, whatever it asks for. The decoder refuses some of this itself; how much depends on its
- * version, which an application may choose.
+ * The checks that the head of every request must pass, whatever its route. The HTTP decoder makes some of them itself,
+ * but which ones depends on its version, and an embedding application may choose that version.
  */
 final class RequestHead {
     private RequestHead() {}
 
     /**
-     * To be asked before anything else of the request is looked at.
+     * Validates a request's head. Call it before looking at anything else in the request.
      *
      * @throws KvorumException INVALID_REQUEST or NOT_IMPLEMENTED
      */
     static void require(HttpServerRequest request) {
         int hosts = 0;
         boolean coded = false;
-        // Each request pays for this. All names are looked at once, and none of them becomes a string.
+        // This runs for every request, so it scans the header names only once and converts none of them to a string.
         Iterator<Map.Entry<CharSequence, CharSequence>> headers =
                 ((io.netty.handler.codec.http.HttpHeaders) request.headers()).iteratorCharSequence();
         while (headers.hasNext()) {
@@ -55,9 +55,10 @@ final class RequestHead {
     }
 
     /**
-     * Of any other coding nobody here can tell the value, and without chunks at its end not even where the body ends.
+     * Accepts only the chunked transfer coding. The node cannot decode any other, and unless chunked comes last, even
+     * the end of the body is unknown.
      *
-     * @param lines of the header {@code Transfer-Encoding}
+     * @param lines the values of the {@code Transfer-Encoding} header
      */
     static void requireChunked(List<String> lines) {
         List<String> codings = Arrays.stream(String.join(",", lines).split(","))

@@ -3,7 +3,10 @@ package io.kvorum.http;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ids of requests: the client's own when it sent a decent one, else a new one. Used on one event loop. */
+/**
+ * The source of request ids: the client's own id if it sent a valid one, and otherwise a new one. Used on one event
+ * loop.
+ */
 final class RequestIds {
     private static final int MAX_LENGTH = 128;
 
@@ -11,12 +14,12 @@ final class RequestIds {
             HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + "-";
     private long minted;
 
-    /** @param sent what the client sent, null when nothing */
+    /** @param sent the id that the client sent; null if it sent none */
     String take(String sent) {
         return sent != null && isDecent(sent) ? sent : prefix + Long.toString(++minted, Character.MAX_RADIX);
     }
 
-    /** Goes into headers and log lines, so only what is harmless there. */
+    /** Whether a client's id is safe to put into headers and log lines. */
     private static boolean isDecent(String id) {
         if (id.isEmpty() || id.length() > MAX_LENGTH) {
             return false;

@@ -3,10 +3,10 @@ package io.kvorum.http;
 import java.util.Locale;
 
 /**
- * A request URI cut at its question mark and otherwise left as it came: nothing is decoded, resolved or normalised.
+ * A request URI split at its question mark and otherwise unchanged: nothing is decoded, resolved or normalized.
  *
- * @param path from the first slash on; for other forms of a target whatever was sent
- * @param query what follows the first question mark, null when there is none
+ * @param path the path, from its first slash; for other forms of request target, whatever was sent
+ * @param query the text after the first question mark; null if there is none
  */
 public record RequestTarget(String path, String query) {
     public static RequestTarget of(String uri) {
@@ -17,12 +17,15 @@ public record RequestTarget(String path, String query) {
                 : new RequestTarget(target.substring(0, question), target.substring(question + 1));
     }
 
-    /** What stands in the path in place of the {@code :key} at the end of a pattern that it matches. */
+    /** The part of the path that corresponds to {@code :key} at the end of a matching pattern. */
     String rawKey(String pattern) {
         return path.substring(pattern.length() - ApiRouter.KEY.length());
     }
 
-    /** Servers must take {@code GET http://host/path} too (RFC 9112, section 3.2.2). */
+    /**
+     * Strips the scheme and authority, because a server must also accept {@code GET http://host/path} (RFC 9112,
+     * section 3.2.2).
+     */
     private static String withoutAuthority(String uri) {
         String start = uri.substring(0, Math.min(8, uri.length())).toLowerCase(Locale.ROOT);
         if (!start.startsWith("http://") && !start.equals("https://")) {

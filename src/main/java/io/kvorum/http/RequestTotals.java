@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Adds up the timers of {@link PathMeters} for a node's status, so that a request is counted only once. */
+/**
+ * The request totals in a node's status. They are summed from the timers of {@link PathMeters}, so that each request is
+ * recorded only once.
+ */
 public final class RequestTotals {
     private static final List<String> READS = List.of("GET", "HEAD");
     private static final List<String> WRITES = List.of("PUT", "DELETE", "PATCH");
@@ -22,7 +25,7 @@ public final class RequestTotals {
 
     private RequestTotals() {}
 
-    /** What all servers of the node have answered so far. Callable from any thread. */
+    /** Sums the requests that all servers of the node have served so far. Callable from any thread. */
     public static ServedRequests of(MeterRegistry registry) {
         Collection<Timer> ofKeys =
                 registry.find(PathMeters.NAME).tag("route", "/kv/:key").timers();

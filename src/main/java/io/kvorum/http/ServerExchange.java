@@ -40,16 +40,19 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request on the HTTP server, and its one answer. Used on one event loop. */
+/** The server's implementation of {@link Exchange}: one HTTP request and its response. Used on one event loop. */
 final class ServerExchange implements Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(ServerExchange.class);
 
     static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("X-Request-Id");
 
-    /** An answer with more bytes counts as memory until it is written. */
+    /** A response larger than this counts against the node's body memory until it is written. */
     private static final int LARGE_ANSWER = 64 * 1024;
 
-    /** Whoever still sends gets to read the answer: a close at once might overtake it. */
+    /**
+     * The delay before closing a connection whose client is still sending. An immediate close might overtake the
+     * response.
+     */
     private static final long LINGER_MILLIS = 1_000;
 
     private static final int OK = 200;
@@ -68,39 +71,42 @@ final class ServerExchange implements Exchange {
     private final ApiPath path;
     private final String requestId;
     private final long startNanos;
-    /** When the request was there, with its body if it is a client's. */
+    /** When the request had arrived, including its body if it came from a client. */
     private long completeNanos;
 
-    /** When the head was read or, of a streamed batch, the latest lines. Such a batch must be able to go on after a pause. */
+    /**
+     * When the head was read or, for a streamed batch, the latest lines, so that such a batch can continue after a
+     * process pause.
+     */
     private long readNanos;
-    /** The least time that its client gave the request. */
+    /** The shortest timeout that the client gave the request. */
     private long givenMillis = Long.MAX_VALUE;
 
     private boolean counted;
-    /** What the request's body takes. */
+    /** The memory reserved for the request's body, in bytes. */
     private long memory;
 
     private boolean released;
-    /** Null until it times a read or write. */
+    /** The wait times of the request's reads and writes; null until the first is timed. */
     private Waits.Longest waits;
 
     private long sentBytes;
 
-    /** Completes when the body is sent that is made meanwhile; null for any other. */
+    /** Completes when a streamed response body has been sent; null if the response is not streamed. */
     private Future<Void> stream;
 
-    /** How long it took until the request began to follow keys; negative unless it has. */
+    /** The time until the request began waiting as a watch or long poll; negative if it has not. */
     private long untilFollowingNanos = -1;
 
     private KvorumException problem;
-    /** The last refusal that went on the audit trail. */
+    /** The last refusal that was passed to the audit trail. */
     private KvorumException audited;
 
-    /** Null unless it {@link #hasItems}. */
+    /** Null unless {@link #hasItems} is true. */
     private FailedItems failedItems;
 
     private boolean ended;
-    /** Whether all of the answer is sent, or never will be. */
+    /** Whether the whole response has been sent, or never will be. */
     private boolean finished;
 
     ServerExchange(
@@ -325,27 +331,27 @@ final class ServerExchange implements Exchange {
         owner.itemEnded(this, item.operation(), status, item.nanos());
     }
 
-    /** Whether the request is a batch, and an item has ended. */
+    /** Whether the request is a batch in which at least one item has finished. */
     boolean hasItems() {
         return failedItems != null;
     }
 
-    /** Null unless it {@link #hasItems}. */
+    /** The batch's failed items; null unless {@link #hasItems} is true. */
     FailedItems failedItems() {
         return failedItems;
     }
 
-    /** The longest that one of its reads or writes waited for this. */
+    /** The longest time that any of the request's reads or writes waited for the given cause. */
     long waitedNanos(Waits.Cause cause) {
         return waits == null ? 0 : waits.nanos(cause);
     }
 
-    /** The bytes of the request's body. */
+    /** The size of the request body, in bytes. */
     long receivedBytes() {
         return request.bytesRead();
     }
 
-    /** The bytes of the response's body. */
+    /** The size of the response body, in bytes. */
     long sentBytes() {
         return sentBytes;
     }
@@ -405,7 +411,7 @@ final class ServerExchange implements Exchange {
         memory = 0;
     }
 
-    /** Marks that the request counts among those under way. */
+    /** Records that the request holds an admission slot. */
     void count() {
         counted = true;
     }
@@ -459,7 +465,10 @@ final class ServerExchange implements Exchange {
         }
     }
 
-    /** A failure that was told as an event, behind the status 200, counts with its own status. */
+    /**
+     * The status for the log and metrics. A failure sent as an event in a 200 response counts with the failure's own
+     * status.
+     */
     private int logged(int status) {
         return problem == null ? status : problem.code().status();
     }
@@ -476,10 +485,13 @@ final class ServerExchange implements Exchange {
         owner.ended(this, path, status, nanos, isFollowing() ? untilFollowingNanos : nanos);
     }
 
-    /** The status is long sent, so the last line tells what happened; and the body must not look whole. */
+    /**
+     * Aborts a streamed response. The status has already been sent, so a last line reports the failure, and the
+     * connection is closed so that the body does not look complete.
+     */
     private void breakOff(Throwable failure) {
         if (request.response().closed() || failure instanceof IOException) {
-            // A watch has no other good end than that its client leaves.
+            // For a watch, a client that disconnects is the only normal ending.
             ended(isFollowing() ? logged(OK) : Exchanges.CLIENT_GONE);
             return;
         }
@@ -489,14 +501,14 @@ final class ServerExchange implements Exchange {
         ended(problem.code().status());
     }
 
-    /** Whether it failed because its client gave it less time than anybody can promise to need. */
+    /** Whether a request timed out because its client allowed less time than a node can be expected to need. */
     private static boolean hadNoTime(int status, long timeoutMillis, long tookNanos) {
         boolean late = status == UNAVAILABLE || status == UNKNOWN;
         boolean hurried = timeoutMillis < Coordinator.MIN_MILLIS;
         return late && hurried && TimeUnit.NANOSECONDS.toMillis(tookNanos) >= timeoutMillis;
     }
 
-    /** Writes the answer, or another one when there is no memory for it; says which. */
+    /** Writes the response, or a refusal if there is no memory for it, and returns the one that it wrote. */
     private Answer written(HttpServerResponse response, Answer answer) {
         long large = counted && answer.length() > LARGE_ANSWER ? answer.length() : 0;
         try {
@@ -510,7 +522,8 @@ final class ServerExchange implements Exchange {
             stream = answer.rest() == null ? null : sent;
         } catch (RuntimeException e) {
             owner.memory().giveBack(large);
-            // Half an answer cannot be taken back; the client must see that it is none.
+            // A partly written response cannot be retracted, so close the connection to show the client that it is
+            // invalid.
             LOG.error(
                     "Failed to write the response to request {} ({} {}{})",
                     requestId,
@@ -524,12 +537,15 @@ final class ServerExchange implements Exchange {
     }
 
     private boolean endsConnection(Answer answer) {
-        // A write that is sent while the node stops has an unknown outcome; and nobody waits for the rest of a body
-        // that was given up.
+        // A write sent while the node stops would have an unknown outcome, and the rest of a timed-out body is not
+        // worth waiting for.
         return owner.isStopping() || answer.status() == FailureCode.REQUEST_TIMEOUT.status();
     }
 
-    /** Behind a Kubernetes Service or any other TCP balancer, only a new connection leads to another node. */
+    /**
+     * Whether to close the connection so that the client leaves this sick node. Behind a Kubernetes Service or any
+     * other TCP load balancer, only a new connection reaches another node.
+     */
     private boolean sendsClientElsewhere(Answer answer) {
         return counted
                 && answer.status() >= UNAVAILABLE
@@ -540,7 +556,7 @@ final class ServerExchange implements Exchange {
         response.setStatusCode(answer.status());
         sentBytes = answer.length();
         visit.sign(answer.status(), answer.parts());
-        // Nobody else sets these, and to add a header costs less than to replace one.
+        // No other code sets these headers, and adding a header costs less than replacing one.
         response.headers()
                 .add(REQUEST_ID, requestId)
                 .add(HttpHeaders.DATE, owner.date().now())

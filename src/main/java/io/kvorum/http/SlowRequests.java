@@ -3,7 +3,10 @@ package io.kvorum.http;
 import io.kvorum.port.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** Decides which requests are logged as slow. When all are, the log must not slow the node further. Used on one event loop. */
+/**
+ * The filter that decides which requests are logged as slow. It is rate-limited, so that logging does not slow a node
+ * further when every request is slow. Used on one event loop.
+ */
 final class SlowRequests {
     private static final int LINES_PER_SECOND = 10;
 
@@ -20,7 +23,7 @@ final class SlowRequests {
         this.secondBeganNanos = clock.nanoTime();
     }
 
-    /** Whether a request that took so long gets a line. */
+    /** Whether to log a request that took the given time. */
     boolean admit(long nanos) {
         if (nanos < slowNanos) {
             return false;
@@ -38,7 +41,7 @@ final class SlowRequests {
         return true;
     }
 
-    /** How many slow requests got no line since the last call. */
+    /** Returns the number of slow requests that were not logged since the last call. */
     long takeSkipped() {
         long taken = skipped;
         skipped = 0;

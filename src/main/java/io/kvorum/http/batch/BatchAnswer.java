@@ -13,16 +13,20 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Runs the items of one request, and puts their answers together as the items were. A short answer is sent as a whole. A longer one is
- * sent while it is made, and while its reader does not take it no further item begins. Used on one event loop.
+ * The HTTP transport of one batch: feeds it the items, and assembles their results in the format of the request. A
+ * short response is sent whole. A longer one is streamed, and no further item starts while the client is not reading
+ * it. Used on one event loop.
  */
 final class BatchAnswer implements Batch.Transport {
-    /** An answer of fewer bytes waits for its end. */
+    /** A response below this size is held back until it is complete. */
     private static final int SHORT_BYTES = 64 * 1024;
-    /** So much may wait for the client. Some send all of their items before they read the first answer. */
+    /**
+     * The maximum of response bytes buffered for the client. Some clients send all their items before reading the first
+     * result.
+     */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    /** In any order, an answer waits so long for others to go with it. */
+    /** In unordered mode, how long a result waits for others to be sent with it. */
     private static final long GATHER_MILLIS = 5;
 
     private static final byte[] OPEN = {'['};
@@ -47,24 +51,24 @@ final class BatchAnswer implements Batch.Transport {
     private final Batch batch;
     private final Promise<Answer> answer = Promise.promise();
     private final ByteArrayBuilder ready = new ByteArrayBuilder();
-    /** Null while the answers keep the order of the items. */
+    /** The scheduler for unordered mode; null if results keep the order of the items. */
     private Scheduler scheduler;
 
-    /** Null unless answers in any order are being gathered. */
+    /** The timer that sends the gathered results in unordered mode; null while none are being gathered. */
     private Scheduler.Cancellable gathering;
 
     private BatchSource source;
-    /** Waits for the next piece of the answer; null while nobody does. */
+    /** The pending request for the next piece of the response; null if there is none. */
     private Promise<byte[]> waiting;
 
     private boolean begun;
     private boolean closed;
 
     /**
-     * Nothing has begun.
+     * Creates the transport without starting the batch.
      *
-     * @param batch makes the batch whose transport this is
-     * @param type of the answer: in JSON the answers stand in an array, in NDJSON each is a line
+     * @param batch creates the batch for this transport
+     * @param type the response's media type: JSON puts the results in an array, and NDJSON puts each on its own line
      */
     BatchAnswer(Function<Batch.Transport, Batch> batch, String type) {
         this.type = type;
@@ -72,7 +76,7 @@ final class BatchAnswer implements Batch.Transport {
         this.batch = batch.apply(this);
     }
 
-    /** Lets no answer wait for a slower item. To be called before {@link #run}. */
+    /** Switches to unordered mode, in which no result waits for a slower item. Call it before {@link #run}. */
     void answerInAnyOrder(Scheduler loop) {
         scheduler = loop;
     }
@@ -82,20 +86,20 @@ final class BatchAnswer implements Batch.Transport {
         return scheduler == null;
     }
 
-    /** Begins with the items; fails when there could not be any. */
+    /** Starts the batch. Fails if the source fails before its first item. */
     Future<Answer> run(BatchSource items) {
         source = items;
         advance();
         return answer.future();
     }
 
-    /** To be called when the source has more items, or has ended. */
+    /** Continues the batch. Call it when the source has more items, or has ended. */
     void advance() {
         batch.advance();
         tell(false);
     }
 
-    /** Nobody reads the answers any more: what has not begun does not begin. */
+    /** Starts no further items, because the client no longer reads the results. */
     void stop() {
         batch.stop();
         source = NOTHING;
@@ -116,7 +120,7 @@ final class BatchAnswer implements Batch.Transport {
         return ready.size() < MAX_BYTES;
     }
 
-    /** Each answer ends its line, also in an array: a person may look at it. */
+    /** Appends a result. Each result gets its own line, even in an array, because a person may read the response. */
     @Override
     public void answer(byte[] line) {
         if (!keepsOrder() && ready.size() == 0) {
@@ -136,9 +140,9 @@ final class BatchAnswer implements Batch.Transport {
     }
 
     /**
-     * Hands on what there is, once the client is to have it.
+     * Passes the buffered results on to the client if they are due.
      *
-     * @param starving whether the client may wait for the answers before it sends more
+     * @param starving whether the client may be waiting for results before it sends more items
      */
     private void tell(boolean starving) {
         boolean done = source.isOver() && batch.isIdle();

@@ -5,7 +5,7 @@ import io.kvorum.gateway.BatchItem;
 import io.kvorum.http.exchange.JsonBodies;
 import io.kvorum.http.server.BodyLines;
 
-/** Items that come line by line, while the first of them are answered. */
+/** A source of batch items that arrive line by line, while earlier items are already being answered. */
 final class BatchLines implements BatchSource {
     private final BodyLines lines;
     private KvorumException refusal;

@@ -30,17 +30,22 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Many reads and writes in one request: {@code POST /kv}. */
+/** The batch route, {@code POST /kv}, which runs many reads and writes in one request. */
 public final class BatchRoutes {
     private static final String WHAT = "The body";
 
-    /** From a client that cannot know whether a proxy is on the way, and reads no answer before it has sent all. */
+    /**
+     * A header that asks the node to read the whole body first. A client sends it if a proxy may be in the way and it
+     * reads no result before it has sent all items.
+     */
     private static final String BUFFER = "X-Kvorum-Buffer";
 
-    /** With the value {@code any}, from a client whose items are unrelated calls. */
+    /**
+     * A header whose value {@code any} allows results in any order. A client sends it if its items are unrelated calls.
+     */
     private static final String ORDER = "X-Kvorum-Order";
 
-    /** So much is checked in one turn of the loop. */
+    /** The number of bytes of a JSON array that are validated in one turn of the event loop. */
     private static final int CHECKED_BYTES = 256 * 1024;
 
     private final Gateway gateway;
@@ -84,7 +89,10 @@ public final class BatchRoutes {
         });
     }
 
-    /** Whether all lines are read before the first is answered. nginx sends no more of a body once the answer has begun. */
+    /**
+     * Whether to read all lines before responding to the first. nginx stops sending a request body once the response
+     * has begun.
+     */
     private boolean isReadFirst(Exchange exchange) {
         String length = exchange.header(HttpHeaders.CONTENT_LENGTH);
         return length != null
@@ -92,7 +100,9 @@ public final class BatchRoutes {
                 && Long.parseLong(length.strip()) <= maxBody;
     }
 
-    /** If the header were ignored, the items would replace what the client meant to protect. */
+    /**
+     * Refuses conditional headers. If they were ignored, the items would overwrite what the client meant to protect.
+     */
     private static void requireNoCondition(Exchange exchange) {
         for (RequestField<?> condition : RequestFields.CONDITIONS) {
             if (exchange.header(condition.header()) != null) {
@@ -104,13 +114,14 @@ public final class BatchRoutes {
         }
     }
 
-    /** @param form the media type of the items, which their answers have too */
+    /** @param form the media type of the items, and also of their results */
     private BatchAnswer answer(
             Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, String form) {
         accept.require(form);
         BatchAnswer answer = new BatchAnswer(
                 transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), form);
-        // Results with numbers promise the client that none waits for a slower one.
+        // Numbered results promise the client that no result waits for a slower one, which holds only if the response
+        // is streamed.
         if ("any".equals(exchange.header(ORDER)) && exchange.streamsAnswers()) {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
@@ -119,13 +130,13 @@ public final class BatchRoutes {
         return answer;
     }
 
-    /** What holds for all items that do not say otherwise. */
+    /** The options in the query, which are the defaults for all items. */
     private static Function<Operation, RequestOptions> inQuery(Exchange exchange) {
         return Operation.table(
                 Operation::isOfKey, operation -> KeyOptions.of(operation).inQuery(exchange, null))::get;
     }
 
-    /** What the body is when nobody says it, or {@code curl -d} calls it a form. */
+    /** Guesses the media type of a body that has none, or that {@code curl -d} labels as a form. */
     private static String looked(byte[] body) {
         int at = 0;
         while (at < body.length && Character.isWhitespace(body[at])) {
@@ -184,7 +195,7 @@ public final class BatchRoutes {
         }
     }
 
-    /** Items of a body that is there. */
+    /** A source of items from a body that has been read completely. */
     private static final class GivenItems implements BatchSource {
         private final Supplier<BatchItem> items;
         private boolean over;

@@ -3,15 +3,15 @@ package io.kvorum.http.batch;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.BatchItem;
 
-/** Where the items of a batch come from. */
+/** A source of the items of a batch. */
 interface BatchSource {
-    /** The next item; null when there is none at present. */
+    /** Returns the next item, or null if none is available at the moment. */
     BatchItem next();
 
     /** Whether there will be no further item. */
     boolean isOver();
 
-    /** Why there are no more although the client meant to send some; null when it has sent all. */
+    /** The failure that cut the items short; null if the client sent them all. */
     default KvorumException failure() {
         return null;
     }

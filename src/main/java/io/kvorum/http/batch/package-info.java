@@ -1,2 +1,2 @@
-/** Many reads and writes in one request: {@code POST /kv}. */
+/** The batch route, {@code POST /kv}, which runs many reads and writes in one request. */
 package io.kvorum.http.batch;

@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The cluster as JSON. */
+/** The JSON responses about the cluster's members and ring. */
 public final class ClusterJson {
     private ClusterJson() {}
 
     /**
-     * {@code {"cluster","epoch","nodes":[{"id","address","self","reachable","lastContact","zone"}],"joining":[…]}}; the zone where one is
-     * known, and the joining nodes while there are any.
+     * Encodes the members as
+     * {@code {"cluster","epoch","nodes":[{"id","address","self","reachable","lastContact","zone"}],"joining":[…]}}. The
+     * zone appears only if it is known, and the joining nodes only if there are any.
      */
     public static byte[] nodes(ClusterView view) {
         return JsonBytes.line(json -> {
@@ -52,7 +53,7 @@ public final class ClusterJson {
         json.writeEndArray();
     }
 
-    /** {@code {"epoch","vnodes","shares":{id:share},"tokens":[{"token","node"}]}}. */
+    /** Encodes the ring as {@code {"epoch","vnodes","shares":{id:share},"tokens":[{"token","node"}]}}. */
     public static byte[] ring(ClusterView view) {
         return JsonBytes.line(json -> {
             json.writeNumberField("epoch", view.ring().epoch());
@@ -74,8 +75,9 @@ public final class ClusterJson {
     }
 
     /**
-     * {@code {"ranges","first","cluster","clusterId"}}: the keys of which this node is a replica, and the first one. A node that is no member
-     * has none. The id is here because a backup needs it with nothing but the right to read.
+     * Encodes this node's key ranges as {@code {"ranges","first","cluster","clusterId"}}: the ranges for which it is a
+     * replica, and those for which it is first in the preference list. A node that is not a member has none. The
+     * cluster id is included because a backup needs it and has only the right to read.
      */
     public static byte[] ranges(ClusterView view) {
         Optional<String> self = view.members().stream()
@@ -95,7 +97,10 @@ public final class ClusterJson {
         });
     }
 
-    /** {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}}, most preferred first. */
+    /**
+     * Encodes a key's preference list as {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}},
+     * most preferred first.
+     */
     static byte[] owners(ClusterView view, String key) {
         return JsonBytes.line(json -> {
             json.writeStringField("key", key);

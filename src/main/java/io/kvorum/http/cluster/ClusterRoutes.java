@@ -34,7 +34,7 @@ import io.vertx.core.Future;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The members of the cluster and who holds what: {@code /cluster/…}. */
+/** The routes under {@code /cluster/} that show and change the members and the placement of keys. */
 public final class ClusterRoutes {
     private static final JsonShape JOIN = new JsonShape(
             "The body",
@@ -50,7 +50,7 @@ public final class ClusterRoutes {
     private final PeerGate gate;
     private final long timeoutMillis;
 
-    /** @param timeoutMillis the longest that a change, which tells every member, may take */
+    /** @param timeoutMillis the timeout of a change, which has to notify every member */
     public ClusterRoutes(NodeBus bus, RequestRules rules, PeerGate gate, long timeoutMillis) {
         this.bus = bus;
         this.rules = rules;
@@ -58,7 +58,7 @@ public final class ClusterRoutes {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Shows operators what the coordinator answers to a question. */
+    /** Creates a handler that sends a message to the coordinator and returns the response as JSON. */
     public <A> ApiHandler show(BusMessage<A> question, Function<A, byte[]> writer) {
         return exchange -> show(exchange, question, writer);
     }
@@ -137,7 +137,10 @@ public final class ClusterRoutes {
         return audited(exchange, event, "member", member, question).map(view -> Answer.json(ClusterJson.nodes(view)));
     }
 
-    /** Failures are on the audit trail too: after a timeout the change may have been made. */
+    /**
+     * Requests a change and records it in the audit trail. Failures are recorded too, because a change that timed out
+     * may have been made.
+     */
     private <A> Future<A> audited(
             Exchange exchange, String event, String name, Object subject, BusMessage<A> question) {
         return ask(question)

@@ -19,7 +19,10 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 
-/** The answer of {@code /cluster/explain/:key}. Every member is always there, and is null where it does not apply. */
+/**
+ * The JSON response of {@code /cluster/explain/:key}. Every field is always present, and is null where it does not
+ * apply.
+ */
 final class ExplainJson {
     private static final int MAX_SIBLINGS = 16;
 
@@ -124,7 +127,7 @@ final class ExplainJson {
         json.writeEndObject();
     }
 
-    /** The beginning of a document is no JSON, so every preview is a string. */
+    /** Writes the preview of a value. It is always a string, because a truncated JSON document is not valid JSON. */
     private static void value(JsonGenerator json, Value beginning, int size) throws IOException {
         String text = beginning.asText();
         json.writeStartObject();

@@ -9,7 +9,10 @@ import io.kvorum.http.exchange.RequestKeys;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 
-/** {@code /cluster/explain/:key}. It shows values, so unlike the other routes of the cluster it goes through the gateway. */
+/**
+ * The route {@code /cluster/explain/:key}. It shows values, so unlike the other cluster routes it goes through the
+ * gateway.
+ */
 public final class ExplainRoutes {
     private final Gateway gateway;
     private final RequestRules rules;

@@ -51,7 +51,7 @@ final class LayoutBody {
         return new SetLayout(request, fields.flag("dryRun"));
     }
 
-    /** For the audit trail: {@code n=3;members=a,b,c}. */
+    /** Describes a request for the audit trail, for example {@code n=3;members=a,b,c}. */
     static String described(LayoutRequest request) {
         Map<String, Object> parts = new LinkedHashMap<>();
         parts.put("n", request.n());

@@ -14,11 +14,11 @@ import io.kvorum.ring.RingMembers;
 import java.io.IOException;
 import java.util.List;
 
-/** The layout, and the plan of a change, as JSON. */
+/** The JSON responses about the layout and about the plan for changing it. */
 public final class LayoutJson {
     private LayoutJson() {}
 
-    /** {@code {"cluster","epoch","version","present","next","wanted","joining","waiting"}}. */
+    /** Encodes the layout as {@code {"cluster","epoch","version","present","next","wanted","joining","waiting"}}. */
     public static byte[] layout(ClusterView view) {
         return JsonBytes.line(json -> {
             writeHead(json, view);
@@ -38,9 +38,10 @@ public final class LayoutJson {
     }
 
     /**
+     * Encodes a plan as
      * {@code {"cluster","epoch","version","elected","wanted","from","to","copiesMoved","fits","detail","nodes"}}.
      *
-     * @param view the cluster after the request, by which a caller can tell later whether its change is still wanted
+     * @param view the cluster after the request, which lets the caller check later whether its change is still wanted
      */
     static byte[] plan(MovePlan plan, boolean dryRun, ClusterView view) {
         return JsonBytes.line(json -> {
@@ -79,7 +80,10 @@ public final class LayoutJson {
         json.writeNumberField("version", view.topology().layout().version());
     }
 
-    /** Adds {@code {"n","w","r","zones","members":[{"id","address","zone"}]}}, with the zones that the ring goes by. */
+    /**
+     * Writes a layout as {@code {"n","w","r","zones","members":[{"id","address","zone"}]}}, with the zones that the
+     * ring uses.
+     */
     static void write(JsonGenerator json, String name, Layout layoutOrNull, Topology topology) throws IOException {
         if (layoutOrNull == null) {
             json.writeNullField(name);
@@ -102,7 +106,7 @@ public final class LayoutJson {
         json.writeEndObject();
     }
 
-    /** Leaves out what the change keeps. */
+    /** Writes the wanted change, omitting the settings that it leaves unchanged. */
     private static void writeWanted(JsonGenerator json, LayoutChange changeOrNull) throws IOException {
         if (changeOrNull == null) {
             json.writeNullField("wanted");

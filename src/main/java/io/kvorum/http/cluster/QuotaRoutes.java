@@ -11,7 +11,7 @@ import io.kvorum.storage.quota.Quotas;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** {@code /cluster/quotas}: this node's quotas, as far as the caller may read their keys. */
+/** The route {@code /cluster/quotas}, which shows those of this node's quotas that the caller may see. */
 public final class QuotaRoutes {
     private final String node;
     private final Supplier<Quotas> quotas;

@@ -13,13 +13,14 @@ import io.kvorum.replication.status.MoveProgress;
 import java.io.IOException;
 import java.util.List;
 
-/** How the members of the cluster are, as JSON. */
+/** The JSON response about the status of the cluster's members. */
 public final class StatusJson {
     private StatusJson() {}
 
     /**
-     * {@code {"cluster","epoch","nodes":[{"id","address","self","state",…}],"withoutQuorum","joining","layout","move","tolerates",
-     * "warnings"}}; null of what a member did not tell.
+     * Encodes the status as
+     * {@code {"cluster","epoch","nodes":[{"id","address","self","state",…}],"withoutQuorum","joining","layout",…}},
+     * followed by {@code move}, {@code tolerates} and {@code warnings}. A field that a member did not report is null.
      */
     public static byte[] write(ClusterStatus status) {
         Topology topology = status.view().topology();

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds a file of the console by its name. No name leads to any other part of the class path. Used on one event loop. */
+/**
+ * The lookup of the console's files by name. No name can reach any other part of the class path. Used on one event
+ * loop.
+ */
 public final class ConsoleFiles {
     private static final String FOLDER = "/io/kvorum/console/";
     private static final String PAGE = "index.html";
@@ -20,13 +23,16 @@ public final class ConsoleFiles {
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Holds only files that exist, so the build bounds it, whatever names are asked for. */
+    /**
+     * A cache of the files read so far. It holds only files that exist, so its size is bounded whatever names clients
+     * request.
+     */
     private final Map<String, byte[]> contents = new HashMap<>();
 
     /**
-     * Reads a file when it is first asked for.
+     * Finds a file, reading it on first use.
      *
-     * @param name as it stands in the raw path behind {@code /console/}; empty for the page
+     * @param name the raw path after {@code /console/}; empty for the page itself
      */
     public Optional<ConsoleFile> find(String name) {
         if (!name.isEmpty() && !NAME.matcher(name).matches()) {
@@ -38,7 +44,7 @@ public final class ConsoleFiles {
                 .map(content -> new ConsoleFile(contentType, content));
     }
 
-    /** Null when there is no such file. */
+    /** Reads a file; returns null if it does not exist. */
     private static byte[] read(String file) {
         try (InputStream in = open(file)) {
             return in == null ? null : in.readAllBytes();

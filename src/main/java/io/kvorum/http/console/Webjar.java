@@ -5,15 +5,15 @@ import java.io.InputStream;
 import java.util.Properties;
 
 /**
- * A library of npm on the class path. The poms list the files that the self-contained jars keep of it.
+ * An npm library on the class path. The poms list which of its files the self-contained jars keep.
  *
- * @param artifact its name in the group {@code org.webjars.npm}
+ * @param artifact the artifact id in the group {@code org.webjars.npm}
  */
 record Webjar(String artifact) {
     static final Webjar PREACT = new Webjar("preact");
     static final Webjar UPLOT = new Webjar("uplot");
 
-    /** Opens one of its files; null when an application has left the library out. */
+    /** Opens one of the library's files; returns null if an application has excluded the library. */
     InputStream open(String file) throws IOException {
         String version = version();
         return version == null

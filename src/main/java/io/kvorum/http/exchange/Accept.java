@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** What the client can read: the {@code Accept} header, where the most specific range decides (RFC 9110, 12.5.1). */
+/** A parsed {@code Accept} header, in which the most specific matching range decides (RFC 9110, 12.5.1). */
 public final class Accept {
     private static final Accept ANYTHING = new Accept(null);
     private static final Accept JSON = new Accept(List.of(new Range("application", "json", 1)));
@@ -19,10 +19,13 @@ public final class Accept {
     private static final Pattern WEIGHT = Pattern.compile("(?=.*[0-9])[01]?(?:\\.[0-9]{0,9})?");
     private static final String ANY = "*";
 
-    /** Null when everything is as welcome as everything else. */
+    /** The media ranges; null if all types are equally acceptable. */
     private final List<Range> ranges;
 
-    /** In lower case; a star stands for any. Other parameters than the weight say nothing here: what we have has none. */
+    /**
+     * A media range in lower case, where a star matches anything. Parameters other than the weight are ignored, because
+     * the API's types have none.
+     */
     private record Range(String type, String subtype, float weight) {}
 
     private Accept(List<Range> ranges) {
@@ -30,9 +33,9 @@ public final class Accept {
     }
 
     /**
-     * What the sender of a request can read.
+     * Parses the {@code Accept} header of a request.
      *
-     * @throws KvorumException INVALID_REQUEST when it is malformed
+     * @throws KvorumException INVALID_REQUEST if the header is malformed
      */
     public static Accept of(Exchange exchange) {
         return parse(exchange.headerList(HttpHeaders.ACCEPT));
@@ -98,7 +101,7 @@ public final class Accept {
         return new Range(type, subtype, quality);
     }
 
-    /** Where the part that begins there ends: at the separator, unless that stands in quotes. */
+    /** Returns the index of the next separator outside quotes, or the length of the text if there is none. */
     private static int endOf(String text, int from, char separator) {
         boolean quoted = false;
         for (int i = from; i < text.length(); i++) {
@@ -119,27 +122,30 @@ public final class Accept {
                 FailureCode.INVALID_REQUEST, "The Accept header contains an invalid media range \"" + range + "\"");
     }
 
-    /** Whether everything is as welcome as everything else. */
+    /** Whether all types are equally acceptable. */
     public boolean takesAnything() {
         return ranges == null;
     }
 
-    /** Whether JSON is all that is asked for. */
+    /** Whether JSON is the only type requested. */
     public boolean isJsonOnly() {
         return ranges != null && ranges.size() == 1 && names("application", "json");
     }
 
-    /** Whether this is what browsers send for an address that somebody typed: they name a type that hardly anybody else does. */
+    /**
+     * Whether the header is what browsers send for a typed address. They name XHTML, which hardly any other client
+     * does.
+     */
     public boolean isAddressBar() {
         return ranges != null && names("application", "xhtml+xml");
     }
 
-    /** Whether HTML is asked for by its name, not by a star. */
+    /** Whether HTML is requested by name, not by a wildcard. */
     public boolean namesHtml() {
         return ranges != null && names("text", "html") && quality("text/html") > 0;
     }
 
-    /** Whether the {@link DetachedForm} is asked for by its name, not by a star. */
+    /** Whether the {@link DetachedForm} is requested by name, not by a wildcard. */
     public boolean namesDetached() {
         return this == JSON_OR_DETACHED
                 || (ranges != null && names("application", DetachedForm.SUBTYPE) && quality(DetachedForm.TYPE) > 0);
@@ -154,7 +160,7 @@ public final class Accept {
         return false;
     }
 
-    /** How welcome the type is, 0 (not at all) to 1. */
+    /** The weight of a media type, from 0 (not acceptable) to 1. */
     public float quality(String mediaType) {
         if (ranges == null) {
             return 1;

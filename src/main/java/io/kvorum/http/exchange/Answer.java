@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A response without the headers that were set on the way.
+ * An HTTP response, apart from the headers that are set on the exchange.
  *
  * @param status 200..599
  * @param contentType null when there is no body
- * @param parts the body, whose parts are written one after the other; never modified
- * @param rest what follows them is made while it is sent, see {@code BodyStream}; null when nothing does
+ * @param parts the body, whose parts are written in order; never modified
+ * @param rest produces the remainder of a streamed body, see {@code BodyStream}; null if the body is complete
  */
 public record Answer(int status, CharSequence contentType, List<byte[]> parts, Supplier<Future<byte[]>> rest) {
-    /** All of it is there. */
+    /** Creates a response whose body is complete. */
     public Answer(int status, CharSequence contentType, List<byte[]> parts) {
         this(status, contentType, parts, null);
     }
 
-    /** 200 with JSON. */
+    /** A 200 response with a JSON body. */
     public static Answer json(byte[] body) {
         return json(200, body);
     }
@@ -31,22 +31,22 @@ public record Answer(int status, CharSequence contentType, List<byte[]> parts, S
         return new Answer(status, contentType, List.of(body));
     }
 
-    /** 200 with lines of JSON. */
+    /** A 200 response with an NDJSON body. */
     public static Answer lines(List<byte[]> parts) {
         return new Answer(200, MediaType.NDJSON_NAME, parts);
     }
 
-    /** 200 with a body that is made while it is sent. */
+    /** A 200 response with a streamed body. */
     public static Answer stream(CharSequence contentType, byte[] first, Supplier<Future<byte[]>> rest) {
         return new Answer(200, contentType, List.of(first), rest);
     }
 
-    /** 204. */
+    /** A 204 response. */
     public static Answer empty() {
         return new Answer(204, null, List.of());
     }
 
-    /** 304. */
+    /** A 304 response. */
     public static Answer notModified() {
         return new Answer(304, null, List.of());
     }

@@ -2,13 +2,13 @@ package io.kvorum.http.exchange;
 
 import io.vertx.core.Future;
 
-/** Does what one method of one path asks for. */
+/** The handler of one method of one path. */
 @FunctionalInterface
 public interface ApiHandler {
     /**
-     * Called on the event loop, before the body was read.
+     * Handles a request. Called on the event loop, before the body has been read.
      *
-     * @return the answer; a failure, thrown or by the Future, becomes a problem
+     * @return the response; a failure, whether thrown or in the future, becomes a problem document
      */
     Future<Answer> handle(Exchange exchange);
 }

@@ -23,39 +23,39 @@ public interface Exchange {
         return !method().equals(HttpMethod.GET) && !method().equals(HttpMethod.HEAD);
     }
 
-    /** The path's pattern, as it stands in metrics and the log. */
+    /** The path's pattern, as it appears in metrics and the log. */
     String pattern();
 
     String requestId();
 
-    /** Who sent the request, for the log. */
+    /** The client's network address, for the log. */
     String remote();
 
-    /** Who sent the request. */
+    /** The caller that sent the request, with its rights. */
     Caller caller();
 
-    /** Whether the caller has proved to be a node, or nobody has to. */
+    /** Whether the caller has proved to be a node, or no such proof is required. */
     boolean speaksAsNode();
 
     /**
-     * Runs a part of a long request for the caller as it is now: its account may have been revoked since the request began. A refusal
-     * is thrown, and goes on the audit trail.
+     * Runs part of a long request with the caller's current rights, because its account may have been revoked since the
+     * request began. A refusal is thrown, and recorded in the audit trail.
      */
     <T> T reauthenticated(Function<Caller, T> part);
 
-    /** What the request failed with, for the log; null unless it did. */
+    /** The request's failure, for the log; null if it has not failed. */
     KvorumException problem();
 
-    /** The path as it came: nothing is decoded or resolved. */
+    /** The path as it was sent, neither decoded nor normalized. */
     String rawPath();
 
-    /** What stands in the raw path in place of the pattern's {@code :key}. */
+    /** The part of the raw path that corresponds to the pattern's {@code :key}. */
     String rawKey();
 
-    /** The query, which may hold these parameters only. */
+    /** Parses the query, which may contain only the given parameters. */
     QueryParameters parameters(List<String> accepted);
 
-    /** Whether the query sets this flag. It is not checked otherwise. */
+    /** Whether the query sets this flag. The rest of the query is not validated. */
     boolean hasFlag(RequestField<Boolean> flag);
 
     /** Refuses a query: throws {@link KvorumException} INVALID_REQUEST when the request has one. */
@@ -66,40 +66,43 @@ public interface Exchange {
     /** The request's header, null when absent. */
     String header(CharSequence name);
 
-    /** The request's header that is a list, which may come in several lines (RFC 9110, section 5.3); null when absent. */
+    /** A list-valued request header, joined from all of its lines (RFC 9110, section 5.3); null when absent. */
     String headerList(CharSequence name);
 
-    /** Sets a header of the answer, whatever the answer will be. */
+    /** Sets a response header, which is sent whether the request succeeds or fails. */
     void putHeader(CharSequence name, CharSequence value);
 
-    /** The moment, on the monotonic clock, when so much time has passed since the request came, a client's with its body. */
+    /**
+     * Converts a timeout to a deadline on the monotonic clock. The timeout counts from the request's arrival, including
+     * a client's body.
+     */
     long deadlineNanos(long timeoutMillis);
 
-    /** Milliseconds until that moment; negative when it has passed. */
+    /** The time until a deadline; negative if it has passed. */
     long remainingMillis(long deadlineNanos);
 
-    /** How long to wait on the bus for an answer that is wanted by that moment. */
+    /** How long to wait on the bus for a response that is due by the given deadline. */
     default long waitMillis(long deadlineNanos) {
         return RequestRules.waitMillis(remainingMillis(deadlineNanos));
     }
 
-    /** The answer takes long, and is on its way: the connection is not to be closed as a silent one. */
+    /** Keeps the connection from being closed as idle while a slow response is being prepared. */
     void keepOpen();
 
-    /** Whether the request says that it has a body, be it an empty one. */
+    /** Whether the request declares a body, even an empty one. */
     boolean declaresBody();
 
-    /** Whether the request shows signs of a proxy: one of their headers, or HTTP/1.0, in which nginx asks by default. */
+    /** Whether the request shows signs of a proxy: a forwarding header, or HTTP/1.0, which nginx uses by default. */
     default boolean isProxied() {
         return false;
     }
 
-    /** Whether the pieces of a finite answer leave as they are made. For HTTP/1.0 they are collected. */
+    /** Whether the pieces of a finite response are sent as they are produced. For HTTP/1.0 they are collected first. */
     default boolean streamsAnswers() {
         return true;
     }
 
-    /** Refuses a request without a body, be it an empty one: throws {@link KvorumException} LENGTH_REQUIRED. */
+    /** Throws {@link KvorumException} LENGTH_REQUIRED unless the request declares a body, which may be empty. */
     default void requireBody() {
         if (!declaresBody()) {
             throw new KvorumException(
@@ -110,38 +113,41 @@ public interface Exchange {
     }
 
     /**
-     * Reads a client's body, on however slow a line: deadlines count from its end on. To be called by the handler at once, before
-     * anything that takes time.
+     * Reads a client's body. Deadlines count from the end of the body, so a slow network does not use up the timeout.
+     * The handler must call this at once, before anything that takes time.
      *
-     * @return fails with TOO_LARGE beyond the limit, REQUEST_TIMEOUT when the client does not go on with it
+     * @return fails with TOO_LARGE beyond the limit, or REQUEST_TIMEOUT if the upload stalls
      */
     Future<byte[]> body(int limit);
 
     /**
-     * Reads the body of another node's call. To be called by the handler at once, before anything that takes time.
+     * Reads the body of another node's call. The handler must call this at once, before anything that takes time.
      *
-     * @param deadlineNanos on the monotonic clock, by which it must have come
-     * @return fails with TOO_LARGE beyond the limit, DEADLINE_EXPIRED when it took too long
+     * @param deadlineNanos when the body must have arrived, on the monotonic clock
+     * @return fails with TOO_LARGE beyond the limit, or DEADLINE_EXPIRED after the deadline
      */
     Future<byte[]> body(int limit, long deadlineNanos);
 
     /**
-     * Reads a client's body line by line, while the first of them are dealt with. To be called by the handler at once.
+     * Reads a client's body line by line, while earlier lines are already being processed. The handler must call this
+     * at once.
      *
-     * @param longest bytes that a line may have
-     * @param listener hears that there are new lines, or that the body has ended in any way
+     * @param longest the maximum length of a line, in bytes
+     * @param listener runs when new lines have arrived, or the body has ended in any way
      */
     BodyLines lines(int longest, Runnable listener);
 
-    /** Counts one item of a batch, whose own status says nothing about its items. */
+    /** Records the outcome of a batch item, because the batch's own status says nothing about its items. */
     default void itemEnded(ItemOutcome outcome) {}
 
-    /** Tells whether the caller has given up on a write that has been read by now, and that has this timeout. */
+    /**
+     * Returns a check of whether the caller has abandoned a write that has just been read and has the given timeout.
+     */
     default Abandonment abandonment(long timeoutMillis) {
         return Abandonment.NEVER;
     }
 
-    /** Times one more read or write of the request. */
+    /** Returns the recorder of wait times for one more read or write of the request. */
     default Waits waits() {
         return Waits.NONE;
     }
@@ -152,18 +158,18 @@ public interface Exchange {
         return id == null ? "" : " trace=" + id;
     }
 
-    /** Has the task run when the client goes away before it has all of its answer. */
+    /** Registers a task that runs if the client disconnects before it has the whole response. */
     void whenGone(Runnable task);
 
     /**
-     * The request waits for events from now on. It gives up its place among those under way, its connection may be silent, and the
-     * time that follows is no latency.
+     * Marks the request as waiting for events from now on. It releases its admission slot, its connection may stay
+     * idle, and the remaining time does not count as latency.
      */
     void beginFollowing();
 
-    /** Tells the log why a stream ends whose status is long sent; null for no failure. */
+    /** Records for the log why a stream ends after its status has been sent; null for no failure. */
     void endsWith(KvorumException failure);
 
-    /** Closes the connection at once, unless the answer is complete. */
+    /** Closes the connection at once, unless the response is complete. */
     void abort();
 }

@@ -10,27 +10,30 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Arrays;
 
-/** Bodies of requests that take nothing but JSON. */
+/** Readers for the bodies of routes that accept only JSON. */
 public final class JsonBodies {
     private static final int MAX_BYTES = 64 * 1024;
 
     private JsonBodies() {}
 
-    /** Reads a body of this shape; to be called by the handler at once. */
+    /** Reads a body of the given shape. The handler must call this at once. */
     public static Future<JsonFields> read(Exchange exchange, JsonShape shape) {
         requireJson(exchange);
         exchange.requireBody();
         return exchange.body(MAX_BYTES).map(body -> shape.read(withoutMark(body)));
     }
 
-    /** As {@link #read(Exchange, JsonShape)} where a request may have no body, or an empty one: then it yields null. */
+    /** Like {@link #read(Exchange, JsonShape)}, but yields null if the body is absent or empty. */
     public static Future<JsonFields> readOptional(Exchange exchange, JsonShape shape) {
         return exchange.declaresBody()
                 ? exchange.body(MAX_BYTES).map(body -> body.length == 0 ? null : shape.read(withoutMark(body)))
                 : Future.succeededFuture();
     }
 
-    /** Reads the body of another node's call, as its row says; to be called by the handler at once. */
+    /**
+     * Reads the body of another node's call, with the media type and size limit of its route. The handler must call
+     * this at once.
+     */
     public static Future<byte[]> read(
             Exchange exchange, PeerCall.Route route, KvorumConfig config, long deadlineNanos) {
         if (route.type().equals(PeerCall.Route.LINES)) {
@@ -59,7 +62,7 @@ public final class JsonBodies {
     /**
      * Checks the request's {@code Content-Type}.
      *
-     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE when the body is said to be anything but JSON in UTF-8
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if it is anything but JSON in UTF-8
      */
     public static void requireJson(Exchange exchange) {
         MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
@@ -73,10 +76,10 @@ public final class JsonBodies {
     }
 
     /**
-     * The body without the mark that programs on Windows begin a text with, and that JSON must not have (RFC 8259, section
-     * 8.1).
+     * Strips the byte order mark that Windows programs put at the start of a text, and that JSON must not have (RFC
+     * 8259, section 8.1).
      *
-     * @throws KvorumException INVALID_REQUEST when the mark is that of UTF-16
+     * @throws KvorumException INVALID_REQUEST if the mark is that of UTF-16
      */
     public static byte[] withoutMark(byte[] body) {
         if (body.length < 2 || body[0] >= 0) {

@@ -23,7 +23,7 @@ public record MediaType(String name, String charset) {
 
     private static final String TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 
-    /** The next parameter, or the nothing between two semicolons (RFC 9110, section 5.6.6). */
+    /** Matches the next parameter, or an empty one between two semicolons (RFC 9110, section 5.6.6). */
     private static final Pattern PARAMETER =
             Pattern.compile("\\G *; *(?:(" + TOKEN + ")=(" + TOKEN + "|\"((?:[^\"\\\\]|\\\\.)*)\"))? *");
 
@@ -34,8 +34,8 @@ public record MediaType(String name, String charset) {
      * Parses a {@code Content-Type} header.
      *
      * @param header null when the request had none, which means JSON
-     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE when it is no media type, or one of JSON's with parameters that are
-     *     not plain
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if it is not a media type, or is JSON or NDJSON with malformed
+     *     parameters or several charsets
      */
     public static MediaType parse(String header) {
         if (header == null || header.equals(JSON_NAME)) {
@@ -54,13 +54,16 @@ public record MediaType(String name, String charset) {
         return new MediaType(name, parameters < 0 ? null : charset(name, header.substring(parameters)));
     }
 
-    /** {@code type/subtype} in lower case, whatever the parameters are. */
+    /** Extracts {@code type/subtype} in lower case, ignoring any parameters. */
     public static String nameOf(String contentType) {
         int end = contentType.indexOf(';');
         return (end < 0 ? contentType : contentType.substring(0, end)).strip().toLowerCase(Locale.ROOT);
     }
 
-    /** Of a body that is kept as it comes nobody minds the parameters; of one that is read they must be plain. */
+    /**
+     * Extracts the charset. The parameters must be well-formed only for a body that the node parses, not for one that
+     * it stores as is.
+     */
     private static String charset(String name, String parameters) {
         String charset = null;
         int charsets = 0;
@@ -88,15 +91,15 @@ public record MediaType(String name, String charset) {
         return name.equals(JSON_NAME);
     }
 
-    /** Whether it is one of those in which browsers send what was typed into a form. */
+    /** Whether this is one of the types in which browsers submit forms. */
     public boolean isForm() {
         return name.equals(FORM_NAME) || name.equals(FORM_WITH_PARTS_NAME);
     }
 
     /**
-     * This type, when it may be one of JSON's.
+     * Checks that the charset is one that JSON allows, and returns this type.
      *
-     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE when it names another charset than UTF-8
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if the type names a charset other than UTF-8
      */
     public MediaType requireUtf8() {
         if (charset != null && !charset.equals("utf-8") && !charset.equals("utf8")) {

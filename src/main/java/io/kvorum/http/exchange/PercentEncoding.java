@@ -3,14 +3,14 @@ package io.kvorum.http.exchange;
 import io.kvorum.json.Utf8;
 import java.util.Arrays;
 
-/** Percent-decoding, strictly and once: what is not well-formed is refused, and a plus is a plus. */
+/** A strict, single-pass percent-decoder. Malformed input is refused, and a plus sign is not decoded as a space. */
 public final class PercentEncoding {
     private PercentEncoding() {}
 
     /**
-     * The text that the raw part of a URI stands for.
+     * Decodes a raw part of a URI.
      *
-     * @throws IllegalArgumentException saying where it is malformed
+     * @throws IllegalArgumentException if the input is malformed; the message says where
      */
     public static String decode(String raw) {
         int plain = 0;

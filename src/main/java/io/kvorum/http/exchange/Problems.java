@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns whatever went wrong into the answer that says so. */
+/** The translation of failures into error responses with problem documents. */
 public final class Problems {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
     private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/problem+json");
@@ -19,10 +19,10 @@ public final class Problems {
 
     private Problems() {}
 
-    /** The answer to an exchange that failed with this. */
+    /** Builds the error response for a failed exchange. */
     public static Answer answer(Exchange exchange, KvorumException problem) {
         if (problem.code() == FailureCode.UNAUTHENTICATED) {
-            // Upon this error of RFC 6750, section 3.1, OAuth libraries fetch a new token.
+            // This error (RFC 6750, section 3.1) makes OAuth libraries fetch a new token.
             String error = TokenFault.isCauseOf(problem) ? ", error=\"invalid_token\"" : "";
             exchange.putHeader("WWW-Authenticate", "Bearer realm=\"kvorum\"" + error);
         }
@@ -33,7 +33,7 @@ public final class Problems {
         return Answer.of(problem.code().status(), CONTENT_TYPE, body);
     }
 
-    /** The line that ends a body which cannot go on. */
+    /** Builds the error line that ends a streamed body after a failure. */
     public static byte[] line(Exchange exchange, KvorumException problem) {
         byte[] document = ProblemJson.encode(problem, exchange.requestId(), exchange.mayWrite());
         return JsonBytes.line(json -> {
@@ -42,7 +42,7 @@ public final class Problems {
         });
     }
 
-    /** The failure as clients may see it; logs what nobody foresaw, under the request's id. */
+    /** Returns the failure in a form that clients may see. An unexpected failure is logged under the request's id. */
     public static KvorumException known(Exchange exchange, Throwable failure) {
         if (failure instanceof KvorumException already && already.code() != FailureCode.INTERNAL) {
             return already;

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The parameters after the question mark: each known, each given once. A misspelt one must not be ignored silently. */
+/**
+ * The parsed parameters of a query. Each must be known and appear only once, because a misspelled parameter must not be
+ * silently ignored.
+ */
 public final class QueryParameters {
     private static final QueryParameters NONE = new QueryParameters(Map.of());
 
-    /** What the parameters say; null where one stands without an equals sign. */
+    /** The values by name; null for a parameter without an equals sign. */
     private final Map<String, String> values;
 
     private QueryParameters(Map<String, String> values) {
@@ -71,12 +74,14 @@ public final class QueryParameters {
             String said = PercentEncoding.decode(parameter);
             return said.equals(flag) || said.equals(flag + "=true");
         } catch (IllegalArgumentException malformed) {
-            // Whoever parses the whole query says what is wrong with it.
+            // The error is reported later, when the whole query is parsed.
             return false;
         }
     }
 
-    /** Libraries that make queries write a space as a plus. */
+    /**
+     * Decodes a name or value. A plus sign means a space, because libraries that build queries encode spaces that way.
+     */
     private static String decode(String sent) {
         String raw = sent.replace("+", "%20");
         try {
@@ -91,9 +96,9 @@ public final class QueryParameters {
     }
 
     /**
-     * What the parameter says, null when it is absent. A flag is set by its name alone.
+     * Returns a field's value, or null if its parameter is absent. A flag is set by its name alone.
      *
-     * @throws KvorumException INVALID_REQUEST when it is not of the field's kind
+     * @throws KvorumException INVALID_REQUEST if the value is not of the field's kind
      */
     public Object said(RequestField<?> field) {
         String text = values.get(field.name());

@@ -6,8 +6,8 @@ import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.RequestRules;
 
 /**
- * Keys from raw paths. Everything after the route's prefix, percent-decoded once, is the key: {@code a/b} and
- * {@code a%2Fb} are the same text and so the same key, {@code ..} and {@code //} are keys like any other.
+ * The extraction of keys from raw paths. The key is everything after the route's prefix, percent-decoded once. So
+ * {@code a/b} and {@code a%2Fb} are the same key, and {@code ..} and {@code //} are keys like any other.
  */
 public final class RequestKeys {
     private RequestKeys() {}
@@ -27,9 +27,9 @@ public final class RequestKeys {
     }
 
     /**
-     * Whether this is the key that the client sent.
+     * Whether the key in the path is still the one that the client sent.
      *
-     * @param checksum what the header {@link KeyChecksum#HEADER} says
+     * @param checksum the value of the header {@link KeyChecksum#HEADER}
      */
     public static boolean isUnchanged(String raw, String checksum) {
         try {
@@ -39,7 +39,7 @@ public final class RequestKeys {
         }
     }
 
-    /** The refusal of a request whose path has another key than its client sent, or none any more. */
+    /** The refusal of a request whose key was changed or removed from the path on its way from the client. */
     public static KvorumException changed() {
         return new KvorumException(
                 FailureCode.INVALID_KEY,

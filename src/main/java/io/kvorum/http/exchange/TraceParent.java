@@ -14,7 +14,7 @@ final class TraceParent {
 
     private TraceParent() {}
 
-    /** Null unless the header is present and valid. */
+    /** Extracts the trace id; returns null unless the header is present and valid. */
     static String traceId(String headerOrNull) {
         if (headerOrNull == null) {
             return null;

@@ -1,2 +1,2 @@
-/** A request and its answer as every route sees them, with the parsers that routes share. */
+/** A request and its response as every route sees them, with the parsers that routes share. */
 package io.kvorum.http.exchange;

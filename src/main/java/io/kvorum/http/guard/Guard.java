@@ -20,7 +20,10 @@ import io.vertx.core.net.SocketAddress;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Finds out who sent a request, and whether they may use its route. What is refused is thrown. Used on one event loop. */
+/**
+ * Authentication and route-level authorization for HTTP requests. A refusal is thrown as an exception. Used on one
+ * event loop.
+ */
 public final class Guard {
     private final AccessControl control;
     private final TlsMode tls;
@@ -30,7 +33,7 @@ public final class Guard {
     private final Members members;
     private final NodeProof proof;
 
-    /** @param topology in force; null before the node knows it */
+    /** @param topology the current topology; null until the node knows it */
     public Guard(KvorumConfig config, AccessControl control, Supplier<Topology> topology, Clock clock) {
         this.control = control;
         this.tls = config.tls().mode();
@@ -49,7 +52,7 @@ public final class Guard {
         return pages;
     }
 
-    /** Refuses a request for the way it came, whoever sent it: without TLS, or under a foreign name. */
+    /** Refuses a request that lacks required TLS or uses a foreign host name, regardless of its caller. */
     public void requireWay(HttpServerRequest request) {
         if (tls == TlsMode.REQUIRED && TlsState.of(request.connection()) == null) {
             throw new KvorumException(
@@ -62,7 +65,10 @@ public final class Guard {
         pages.requireHost(request);
     }
 
-    /** Where accounts are required, a page under a foreign name gains nothing, for it has no token. */
+    /**
+     * Refuses a foreign host name while anonymous access is allowed. If accounts are required, a foreign page gains
+     * nothing, having no token.
+     */
     void requireOwnHostWhileOpen(HttpServerRequest request) {
         if (!control.refusesAnonymous()) {
             pages.requireOwnHost(request);
@@ -70,9 +76,9 @@ public final class Guard {
     }
 
     /**
-     * Who sent the request.
+     * Identifies the caller of a request.
      *
-     * @param isSigned whether it has a good signature by the cluster's secret
+     * @param isSigned whether the request has a valid signature by the cluster secret
      */
     public Caller identify(HttpServerRequest request, Need need, boolean isSigned) {
         TlsState state = tls == TlsMode.OFF ? null : TlsState.of(request.connection());
@@ -110,7 +116,10 @@ public final class Guard {
         return Caller.ANYBODY;
     }
 
-    /** Counts a failed login; null when the failure is none. Who sent no token has guessed nothing. */
+    /**
+     * Counts a failed login and returns its penalty, or returns null for any other failure. A caller that sent no token
+     * was not guessing.
+     */
     public FailedLogins.Penalty penalty(HttpServerRequest request, Throwable failure) {
         return request.headers().contains(HttpHeaders.AUTHORIZATION)
                 ? authenticator.penalty(address(request), failure)
@@ -131,7 +140,7 @@ public final class Guard {
         return certified;
     }
 
-    /** @param objection to the caller's certificate; null without one */
+    /** @param objection why the caller's certificate was rejected; null if it presented none */
     private String howToBeANode(String objection) {
         if (objection != null) {
             return objection;
@@ -161,7 +170,7 @@ public final class Guard {
                 : "No account matches the certificate's common name \"" + certified.commonName() + "\"; send " + token;
     }
 
-    /** Refuses a caller who may not use the route. Whether it may have a key is asked by the gateway. */
+    /** Refuses a caller that may not use the route. Rights to individual keys are checked by the gateway. */
     public void authorize(Caller caller, Need need, HttpServerRequest request) {
         if (caller.kind() == Caller.Kind.NODE) {
             if (control.refusesUnprovenNodes()) {

@@ -12,13 +12,16 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Decides on a caller that has proved to be a node of this cluster's making: whether it is a member, or near enough. */
+/**
+ * The authorization of callers that have proved to be nodes with this cluster's credentials. It admits members, and
+ * makes limited exceptions for nodes that are joining or have left.
+ */
 final class Members {
     private final String self;
     private final Supplier<Topology> topology;
     private final Handovers handovers;
 
-    /** @param topology in force; null before the node knows it */
+    /** @param topology the current topology; null until the node knows it */
     Members(String self, Supplier<Topology> topology, Handovers handovers) {
         this.self = self;
         this.topology = topology;
@@ -38,7 +41,7 @@ final class Members {
                     Map.of("right", Need.OF_MEMBERS));
         }
         Topology known = topology.get();
-        // A node that knows no members yet answers nothing but that.
+        // A node that knows no members yet reveals nothing but that fact, so it can admit any node.
         if (known == null || known.isNode(id) || id.equals(self)) {
             return;
         }
@@ -61,7 +64,7 @@ final class Members {
     private boolean takesStranger(Topology known, Need need, HttpServerRequest request) {
         String epoch = request.getHeader(InternalHeaders.EPOCH);
         boolean hasNews = epoch != null && WholeNumber.parse(epoch) > known.epoch();
-        // Nobody tells a node that has left who has joined since, and they may need what it has.
+        // A node that has left is not told which nodes have joined since, but they may need its data.
         return need == Need.ADMIN_OR_NEWCOMER
                 || need == Need.MEMBER_OR_NEWCOMER
                 || known.equals(Topology.NONE)

@@ -13,17 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a certificate of the cluster's authority proves that its holder is a node. Its usages do not, for many tools give
- * clients both. Used on one event loop.
+ * The rules for whether a certificate from the cluster's CA proves that its holder is a node. The extended key usages
+ * are no proof, because many tools give clients both serverAuth and clientAuth. Used on one event loop.
  *
  * <ol>
- *   <li>A certificate is a client's when its common name is that of an account, or when it names no host.
- *   <li>Such a one still proves a node that the member list has at a host of this certificate. So an account that is named like a
- *       member does not cut that member off.
- *   <li>Where the cluster has a secret, no certificate proves a node that the member list does not know.
+ *   <li>A certificate is a client certificate if its common name belongs to an account, or if it names no host.
+ *   <li>Such a certificate still proves a node that the member list has at one of the certificate's hosts. An account
+ *       with the same name as a member therefore does not cut that member off.
+ *   <li>If the cluster has a secret, no certificate proves a node that is unknown to the member list.
  * </ol>
  *
- * <p>The node in question is the one that the common name names. Only with {@code tls.nodeCommonName} does the caller choose its id.
+ * <p>The common name identifies the node. Only with {@code tls.nodeCommonName} does the caller choose its id.
  */
 final class NodeProof {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProof.class);
@@ -31,12 +31,12 @@ final class NodeProof {
     private final AccessControl control;
     private final String sharedName;
     private final Supplier<Topology> topology;
-    /** Ids of the member list. */
+    /** The members that a warning has already been logged for. */
     private final Set<String> warnedOf = new HashSet<>();
 
     /**
-     * @param sharedName the common name of a certificate that may be any node's; null for none
-     * @param topology in force; null before the node knows it
+     * @param sharedName the common name of a certificate that is valid for any node; null for none
+     * @param topology the current topology; null until the node knows it
      */
     NodeProof(AccessControl control, String sharedName, Supplier<Topology> topology) {
         this.control = control;
@@ -54,7 +54,7 @@ final class NodeProof {
         return isShared && named != null ? named : certified.commonName();
     }
 
-    /** Why the certificate is not taken for that of the node with the {@link #claimedId}; empty when it is. */
+    /** Returns why the certificate does not prove the node with the {@link #claimedId}, or empty if it does. */
     Optional<String> objection(Certified certified, String id, TlsState connection, Need need) {
         if (!certified.isOfNode() || id == null) {
             return because(
@@ -65,7 +65,7 @@ final class NodeProof {
         }
         Topology known = topology.get();
         if (need.isForNodesOnly() && (known == null || known.equals(Topology.NONE))) {
-            // On these routes a node that knows no members yet answers nothing but that.
+            // On these routes, a node that knows no members yet reveals nothing but that fact.
             return Optional.empty();
         }
         if (control.isClientName(certified.commonName())) {

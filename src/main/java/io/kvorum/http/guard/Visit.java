@@ -15,7 +15,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** One request's way past the {@link Guard}, and what was found out on it. Used on one event loop. */
+/**
+ * The access control state of one request: runs the checks of the {@link Guard}, and keeps the caller and signature
+ * that they establish. Used on one event loop.
+ */
 public final class Visit {
     private static final Set<FailureCode> REFUSALS = EnumSet.of(
             FailureCode.TLS_REQUIRED,
@@ -36,7 +39,7 @@ public final class Visit {
         this.request = request;
     }
 
-    /** Throws {@link KvorumException} unless the request may use a route with this need. */
+    /** Throws {@link KvorumException} unless the request meets the given requirement of its route. */
     public void enter(Need ofRoute) {
         need = ofRoute;
         if (need == Need.NOTHING) {
@@ -53,7 +56,10 @@ public final class Visit {
         identify();
     }
 
-    /** Has the answer signed if the request is; throws {@link KvorumException} when its signature is no good one. */
+    /**
+     * Verifies the request's signature, if any, so that the response is signed too; throws {@link KvorumException} if
+     * it is invalid.
+     */
     public void takeSignature() {
         Signatures signatures = guard.control().signatures();
         String header = signatures == null ? null : request.getHeader(InternalHeaders.SIGNATURE);
@@ -64,28 +70,31 @@ public final class Visit {
         }
     }
 
-    /** Asks who it is by the accounts that hold now; throws {@link KvorumException} when that does not do. */
+    /**
+     * Authenticates and authorizes the caller against the current accounts; throws {@link KvorumException} if either
+     * check fails.
+     */
     public void identify() {
         caller = guard.identify(request, need, signed != null);
         guard.authorize(caller, need, request);
     }
 
-    /** Nobody, without any right, until the request has entered. */
+    /** The caller, which is anonymous and has no rights until {@link #enter} has identified it. */
     public Caller caller() {
         return caller;
     }
 
-    /** Whether the caller has proved to be a node, or nobody has to. */
+    /** Whether the caller has proved to be a node, or no such proof is required. */
     public boolean speaksAsNode() {
         return caller.kind() == Caller.Kind.NODE || !guard.control().refusesUnprovenNodes();
     }
 
-    /** The body, which fails when the request was signed with another. */
+    /** Returns the body, or a failure if the request's signature is for a different body. */
     public Future<byte[]> checked(Future<byte[]> body) {
         return signed == null ? body : body.map(bytes -> Signatures.signedBody(signed, bytes));
     }
 
-    /** To be called when all headers of nodes are on the answer. */
+    /** Signs the response to a signed request. Call it after all internal headers have been set. */
     public void sign(int status, List<byte[]> body) {
         if (signed != null) {
             MultiMap headers = request.response().headers();
@@ -93,7 +102,7 @@ public final class Visit {
         }
     }
 
-    /** Puts a failure on the audit trail if it is for who sent the request. */
+    /** Records a failure in the audit trail if it is a refusal by access control. */
     public void failed(String pattern, String requestId, KvorumException why) {
         if (REFUSALS.contains(why.code())) {
             guard.control().refused(Guard.address(request), caller, request.method() + " " + pattern, requestId, why);

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What keeps a web page from using its reader's way to the node, unless {@code http.origins} names it. Immutable. */
+/**
+ * The defenses against web pages that try to reach the node through a visitor's browser. Pages from
+ * {@code http.origins} are allowed. Immutable.
+ */
 public final class WebPages {
     private static final String REMEMBERED_SECONDS = "600";
 
@@ -39,15 +42,16 @@ public final class WebPages {
         return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
     }
 
-    /** As browsers spell it. */
+    /** Normalizes a configured origin to the form that browsers send. */
     private static String origin(String typed) {
         String origin = typed.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
         return origin.replaceFirst(origin.startsWith("https:") ? ":443$" : ":80$", "");
     }
 
     /**
-     * A page whose own name is made to lead here counts for the browser as one of the node's (DNS rebinding). Only that name gives
-     * it away; an IP address cannot be made to lead elsewhere.
+     * Refuses a foreign host name if {@code http.hosts} is set, to prevent DNS rebinding. A browser treats a page whose
+     * host name has been pointed at this node as one of the node's own pages, and only the name gives it away. An IP
+     * address cannot be rebound.
      */
     void requireHost(HttpServerRequest request) {
         if (listsHosts && hasForeignHost(request)) {
@@ -59,7 +63,9 @@ public final class WebPages {
         }
     }
 
-    /** The same for the console of a node without accounts, which takes no foreign name even when {@code http.hosts} is empty. */
+    /**
+     * Refuses a foreign host name even if {@code http.hosts} is empty. Used for the console of a node without accounts.
+     */
     void requireOwnHost(HttpServerRequest request) {
         if (hasForeignHost(request)) {
             throw new KvorumException(
@@ -79,13 +85,17 @@ public final class WebPages {
         return !hosts.contains(host(host)) && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
     }
 
-    /** Whether a page that is named sent the request; it is told that it may read the answer, whatever that will be. */
+    /**
+     * Whether the request comes from an allowed origin. If so, sets the CORS headers that let the page read any
+     * response.
+     */
     public boolean welcome(HttpServerRequest request) {
         String origin = origins.isEmpty() ? null : request.getHeader(HttpHeaders.ORIGIN);
         if (origin == null || !origins.contains(origin)) {
             return false;
         }
-        // Without leave for credentials: a page brings its token, and gets nothing of its reader's certificate.
+        // Credentials are not allowed: a page must bring its own token, and cannot use its visitor's client
+        // certificate.
         request.response()
                 .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)
                 .putHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, "*")
@@ -93,12 +103,12 @@ public final class WebPages {
         return true;
     }
 
-    /** Whether a browser asks what a page may send. */
+    /** Whether the request is a CORS preflight. */
     public static boolean asksBeforehand(HttpServerRequest request) {
         return request.method().equals(HttpMethod.OPTIONS) && request.headers().contains(HttpHeaders.ORIGIN);
     }
 
-    /** Sets the headers for a browser that asks beforehand what a welcome page may send. */
+    /** Sets the response headers for a CORS preflight from an allowed origin. */
     public static void allow(HttpServerRequest request, String methods) {
         request.response()
                 .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, methods)
@@ -107,8 +117,9 @@ public final class WebPages {
     }
 
     /**
-     * Any page that somebody looks at near the node may send it a POST: browsers ask beforehand (CORS) for PUT, PATCH and DELETE, and
-     * for a POST only when its headers are unusual. They add where the page is from to each.
+     * Refuses a POST from a web page. Any page open in a browser that can reach the node could send one: browsers make
+     * a CORS preflight for PUT, PATCH and DELETE, but for a POST only if its headers are unusual. They do add the
+     * page's origin to each of these requests.
      */
     public static void requireNoPost(HttpServerRequest request, String pattern) {
         String origin = request.method().equals(HttpMethod.POST) ? request.getHeader(HttpHeaders.ORIGIN) : null;

@@ -1,2 +1,2 @@
-/** Who gets in over HTTP. {@link io.kvorum.http.guard.Guard} sees every request before its route does. */
+/** Access control for HTTP. {@link io.kvorum.http.guard.Guard} checks every request before it reaches its route. */
 package io.kvorum.http.guard;

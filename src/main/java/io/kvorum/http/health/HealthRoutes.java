@@ -24,14 +24,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** How the node is: {@code /health…} and {@code /metrics}. */
+/** The routes for health probes and metrics: {@code /health…} and {@code /metrics}. */
 public final class HealthRoutes {
     private static final CharSequence PROMETHEUS =
             HttpHeaders.createOptimized("text/plain; version=0.0.4; charset=utf-8");
     private static final byte[] LIVE = "{\"status\":\"up\"}\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] READY = "{\"status\":\"up\",\"ready\":true}\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SERVING = "{\"status\":\"up\",\"serving\":true}\n".getBytes(StandardCharsets.US_ASCII);
-    /** A part that does not answer sooner is left out: a health check must not hang with what it checks. */
+    /**
+     * A component that takes longer than this to respond is left out, because a health check must not hang with what it
+     * checks.
+     */
     private static final long PART_TIMEOUT_MILLIS = 1_000;
 
     private final NodeBus bus;
@@ -85,7 +88,7 @@ public final class HealthRoutes {
         if (serving.hasServed()) {
             return Future.succeededFuture(Answer.json(SERVING));
         }
-        // As for the most impatient write that could have come in place of this request.
+        // Check whether a write with the shortest possible timeout would have been refused in place of this request.
         Abandonment ofWrite = exchange.abandonment(0);
         return bus.ask(new GetCluster(), PART_TIMEOUT_MILLIS).transform(asked -> {
             if (asked.failed()) {
@@ -96,7 +99,7 @@ public final class HealthRoutes {
         });
     }
 
-    /** As {@link #serving}, but also fails while the node is sick and the others can take its traffic. */
+    /** Like {@link #serving}, but also fails while the node is sick and the other nodes can take its traffic. */
     public Future<Answer> usable(Exchange exchange) {
         NodeHealth.Diagnosis diagnosis = health.node().diagnosis();
         if (diagnosis.shedsTraffic()) {
@@ -107,7 +110,7 @@ public final class HealthRoutes {
     }
 
     public Future<Answer> health(Exchange exchange) {
-        // Null of a part that does not answer.
+        // A component that does not respond yields null.
         Future<Stats> stats = bus.ask(new GetStats(), PART_TIMEOUT_MILLIS).otherwiseEmpty();
         Future<ClusterView> cluster =
                 bus.ask(new GetCluster(), PART_TIMEOUT_MILLIS).otherwiseEmpty();
@@ -142,16 +145,22 @@ public final class HealthRoutes {
         });
     }
 
-    /** Scripts wait for the end of a transfer before they make the next change, and a move is one. */
+    /**
+     * Whether a move is in progress. It counts as a transfer, because scripts wait for transfers to end before making
+     * the next change.
+     */
     private boolean isInMove(ClusterView clusterOrNull) {
         return clusterOrNull != null
                 && (clusterOrNull.layout().isMoving()
                         || clusterOrNull.topology().isJoining(config.node().id()));
     }
 
-    /** Of which of its keys this node answers reads. A node that is ready may wait with them for another one to start. */
+    /**
+     * Says for how many of its keys this node serves reads. Even a ready node may withhold reads until another node has
+     * started.
+     */
     private String reads(HealthSource.Status status) {
-        // The gate is open until somebody knows what the disk holds.
+        // While the node starts, the gate is still open because the disk's contents are not known yet.
         if (status == HealthSource.Status.STARTING || !readGate.isConfirmed()) {
             return "none";
         }

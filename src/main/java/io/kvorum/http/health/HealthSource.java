@@ -5,9 +5,12 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.storage.quota.Quotas;
 import java.util.Locale;
 
-/** What the API needs to know of the node's life. Asked on the event loop for every request: must be cheap. */
+/**
+ * The node's life cycle and health, as the API sees them. Queried on the event loop for every request, so it must be
+ * cheap.
+ */
 public interface HealthSource {
-    /** Where the node is in its life. */
+    /** The node's current life cycle stage. */
     Status status();
 
     /** Milliseconds since the node began to start. */
@@ -19,7 +22,7 @@ public interface HealthSource {
         return Quotas.NONE;
     }
 
-    /** The time by which clients make the ids of their writes; 0 while this node takes no ids. */
+    /** The time from which clients build the ids of their writes; 0 while this node accepts no ids. */
     default long timeForIds() {
         return 0;
     }
@@ -33,7 +36,7 @@ public interface HealthSource {
         return suspected == null ? null : suspected.wireName();
     }
 
-    /** Stages of a node's life. */
+    /** The stages of a node's life cycle. */
     enum Status {
         STARTING,
         UP,

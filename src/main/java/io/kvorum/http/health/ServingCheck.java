@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the cluster can count on this node, so that an update may stop the next one: it holds its key ranges, the
- * members that it reaches reach it, and it is {@linkplain WarmUp warm}. A member takes this node for up once a ping was answered, and
- * pings all the time.
+ * The check of whether the cluster can rely on this node, so that a rolling update may stop the next node. This node
+ * must hold its key ranges, be reachable by the members that it reaches, and be {@linkplain WarmUp warm}. Members ping
+ * continuously, and consider this node up once it has answered a ping.
  *
- * <p>A node that has served goes on serving until it leaves. Otherwise the loss of one member, whose keys all others then receive,
- * would take every node out of the load balancer at once. One for each node; used from any thread.
+ * <p>A node that has passed the check keeps passing until it leaves. Otherwise the loss of one member, whose keys all
+ * others then receive, would take every node out of the load balancer at once. There is one instance for each node,
+ * used from any thread.
  */
 public final class ServingCheck {
     private final String self;
@@ -27,19 +28,22 @@ public final class ServingCheck {
     private WarmUp warmUp;
     private boolean hasServed;
 
-    /** @param topology the one in force; null before the node knows it */
+    /** @param topology the current topology; null until the node knows it */
     public ServingCheck(String self, ReadGate readGate, Supplier<Topology> topology) {
         this.self = self;
         this.readGate = readGate;
         this.topology = topology;
     }
 
-    /** Keeps a restarted node from serving until it is warm. To be called before the node says that it is up. */
+    /** Keeps a restarted node from serving until it is warm. Call it before the node reports that it is up. */
     public synchronized void requireWarmUp(WarmUp begun) {
         warmUp = begun;
     }
 
-    /** A ping counts only once this node refuses nothing, for a refusal may make the member take it for down again. */
+    /**
+     * Records a ping from a member. It counts only once this node refuses no calls, because a refusal may make the
+     * member mark it down again.
+     */
     public synchronized void pinged(String callerOrNull, HealthSource.Status status) {
         Topology known = topology.get();
         if (known == null || !known.isNode(self)) {
@@ -54,9 +58,10 @@ public final class ServingCheck {
     }
 
     /**
-     * Whether the node has served and still does, so that nobody need find out whom it reaches.
+     * Whether the node has already passed the check, in which case the caller need not find out which members it
+     * reaches.
      *
-     * @throws KvorumException NOT_READY when it is in no cluster
+     * @throws KvorumException NOT_READY if the node is in no cluster
      */
     synchronized boolean hasServed() {
         requireCluster();
@@ -64,10 +69,11 @@ public final class ServingCheck {
     }
 
     /**
-     * Returns if the node serves. The reasons name no member, because anybody may ask.
+     * Returns normally if the node is serving. The reasons for a refusal name no member, because the route needs no
+     * authentication.
      *
-     * @param reached the members that this node takes for up
-     * @param isCatchingUp whether writes are being refused because the event loop stood still, as it does in a slow start
+     * @param reached the members that this node considers up
+     * @param isCatchingUp whether writes are being refused because the event loop stalled, as it does in a slow start
      * @throws KvorumException NOT_READY with the reason as {@code stage}
      */
     synchronized void require(Collection<String> reached, boolean isCatchingUp) {
@@ -80,7 +86,8 @@ public final class ServingCheck {
                     ? refusal("receiving", "The node is still receiving its data from other members")
                     : refusal("unconfirmed", "The node is checking with other members whether it has lost data");
         }
-        // After a start of all nodes, the others' calls may confirm this one while it still takes them for down.
+        // After all nodes have restarted, the others' calls may confirm this node's data while it still considers them
+        // down.
         if (!known.memberIds().equals(List.of(self)) && reached.stream().allMatch(self::equals)) {
             throw refusal(
                     "unreached", "The node cannot reach any other member yet. If this persists, check the node's log");
@@ -116,7 +123,9 @@ public final class ServingCheck {
         return known;
     }
 
-    /** A joining node has no ranges yet, and passes requests on to the members. */
+    /**
+     * Whether this node holds all of its ranges. A joining node has none yet, and passes requests on to the members.
+     */
     private boolean holdsRanges(Topology known) {
         return known.isJoining(self) || !readGate.isClosed();
     }

@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Tells when a restarted node is warm. At first its JVM interprets most code, and a request costs several times as much. The other
- * replicas hide that only while they are all up, so a rolling restart must wait until the compiler has calmed down.
+ * The detector of when a restarted node has warmed up. At first the JVM interprets most code, and a request costs
+ * several times as much. The other replicas hide that only while they are all up, so a rolling restart must wait until
+ * JIT compilation has subsided.
  */
 public final class WarmUp {
     private static final long SAMPLE_MILLIS = 1_000;

@@ -43,7 +43,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What nodes ask of each other: {@code /internal/…}, as {@link PeerCalls} says. */
+/** The routes under {@code /internal/}, which serve the calls between nodes that {@link PeerCalls} defines. */
 public final class InternalRoutes {
     private static final byte[] NOTHING = {};
     private static final CharSequence CALL = HttpHeaders.createOptimized(InternalHeaders.CALL);
@@ -57,7 +57,7 @@ public final class InternalRoutes {
     private final ReadGate readGate;
     private final Supplier<Topology> topology;
     private final Clock clock;
-    /** Hears who has got an answer to a ping; null for a caller that is no node. */
+    /** Receives the id of each node whose ping was answered; null for a caller that is not a node. */
     private final Consumer<String> pinged;
 
     private final Map<PeerCall<?, ?>, ApiHandler> byHand;
@@ -95,7 +95,7 @@ public final class InternalRoutes {
                 this::ping);
     }
 
-    /** What answers a call. */
+    /** Returns the handler of a call. */
     public ApiHandler handler(PeerCall<?, ?> call) {
         return call.answerer() instanceof ByPart<?> part
                 ? exchange -> answer(exchange, call.route(), part)
@@ -118,7 +118,7 @@ public final class InternalRoutes {
                             bus.ask(Gateway.unlessAbandoned(question, abandonment), exchange.waitMillis(deadline)));
                 })
                 .recover(failure -> Future.failedFuture(exchange.mayWrite() ? failure : RequestRules.ofRead(failure)))
-                // The layout may have changed while the answer was made, and the caller must hear of that.
+                // The layout may have changed while the response was prepared, and the caller must learn of that.
                 .andThen(made -> gate.tellTopology(exchange))
                 .map(answer -> answer == null
                         ? Answer.empty()
@@ -133,7 +133,10 @@ public final class InternalRoutes {
         return JsonBodies.read(exchange, route, config, deadline);
     }
 
-    /** One record as {@code application/json}, or one a line as {@code application/x-ndjson}. */
+    /**
+     * Stores a single record sent as {@code application/json}, or one record per line sent as
+     * {@code application/x-ndjson}.
+     */
     private Future<Answer> replicate(Exchange exchange) {
         long deadline = gate.enter(exchange, true);
         MediaType type = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE));
@@ -148,7 +151,8 @@ public final class InternalRoutes {
                 .compose(records ->
                         gate.caughtUp(exchange, deadline).compose(ready -> merge(exchange, records, deadline)))
                 .map(results -> {
-                    // The sender may ack on this answer: it must hear of a topology that took force meanwhile.
+                    // The sender may acknowledge a write on this response, so it must learn of any topology that took
+                    // effect meanwhile.
                     gate.tellTopology(exchange);
                     return results;
                 })
@@ -188,7 +192,8 @@ public final class InternalRoutes {
             return Future.succeededFuture(
                     records.results(Collections.nCopies(records.good().size(), refusal)));
         }
-        // A joining node sends no old records of its own, but its read repair brings those of the members.
+        // A joining node counts as a member: it sends no old records of its own, but its read repair carries those of
+        // the members.
         boolean isMember =
                 sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
         BusMessage<MergeResults> merge = isMember ? new Merge(records.good()) : new MergeOfDeparted(records.good());
@@ -207,7 +212,8 @@ public final class InternalRoutes {
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         Gateway.authorize(exchange.caller(), Operation.GET, key);
         exchange.requireNoParameters();
-        // Who may only read must not be heard on members and lives, whatever headers it sends.
+        // A caller that only has the right to read must not influence members or incarnations, whatever headers it
+        // sends.
         Future<Void> known = exchange.speaksAsNode() ? gate.caughtUp(exchange, deadline) : Future.succeededFuture();
         return known.compose(ready -> fetch(exchange, List.of(new Wanted(key, null)), deadline))
                 .map(fetched -> {
@@ -219,7 +225,7 @@ public final class InternalRoutes {
                 });
     }
 
-    /** Many keys at once; see {@link FetchCodec}. */
+    /** Fetches many keys at once; see {@link FetchCodec}. */
     private Future<Answer> fetchAll(Exchange exchange) {
         long deadline = gate.enter(exchange, false);
         return JsonBodies.read(exchange, PeerCalls.FETCH.route(), config, deadline)
@@ -229,18 +235,21 @@ public final class InternalRoutes {
     }
 
     private Future<Answer> answers(Exchange exchange, List<Wanted> wanted, long deadline) {
-        // Asked before the records are: what arrives meanwhile makes no refusal wrong.
+        // Check the gate before reading the records, so that data arriving in between cannot make the refusals wrong.
         List<KvorumException> refusals = readGate.isClosed() ? new ArrayList<>(wanted.size()) : null;
         if (refusals != null) {
             wanted.forEach(one -> refusals.add(readGate.refusal(one.key())));
         }
         return fetch(exchange, wanted, deadline)
-                // The records may be missing because a switch has given them to other nodes meanwhile.
+                // Records may be missing because a layout switch has moved them to other nodes meanwhile.
                 .andThen(fetched -> gate.tellTopology(exchange))
                 .map(fetched -> Answer.lines(FetchCodec.encodeAnswer(fetched.found(), refusals)));
     }
 
-    /** As much as goes into a batch, at least one record: large ones must fill neither this node's memory nor the asker's. */
+    /**
+     * Reads as many records as fit in a batch, and at least one. Large records must not fill the memory of this node or
+     * of the caller.
+     */
     private Future<Fetched> fetch(Exchange exchange, List<Wanted> wanted, long deadline) {
         if (wanted.isEmpty()) {
             return Future.succeededFuture(new Fetched(List.of()));

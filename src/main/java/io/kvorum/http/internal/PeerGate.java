@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What nodes tell each other with every call: which cluster they belong to, which topology they know, how long they will
- * wait. Answers carry this node's side of it, failures included. Used on one event loop.
+ * The receiving side of the headers that every call between nodes carries: the caller's cluster, its topology and its
+ * timeout. The gate checks them, and adds this node's own state to every response, including failures. Used on one
+ * event loop.
  */
 public final class PeerGate {
     private static final CharSequence CLUSTER = HttpHeaders.createOptimized(InternalHeaders.CLUSTER);
@@ -61,20 +62,23 @@ public final class PeerGate {
     private final String version = BuildVersion.read();
     private Topology known;
     private String knownEpoch = "";
-    /** What the last caller said of levels that speaks enough: mostly all say the same. */
+    /** The last level header that passed the check, cached because callers usually all send the same one. */
     private String goodLevels;
-    /** The last placement that a caller told and that agreed, with the layout that it was compared with. */
+    /**
+     * The last placement header that agreed with this node's, cached together with the layout that it was compared
+     * with.
+     */
     private String goodPlacement;
 
     private Layout comparedWith;
 
     /**
-     * Wires the gate.
+     * Creates the gate.
      *
-     * @param topology the topology in force; null before the node knows it
-     * @param layout the one in force; null before the node knows it
-     * @param incarnations this node's life and those it knows; null before it knows them
-     * @param levels the levels that this node speaks and uses; null before it knows them
+     * @param topology the current topology; null until the node knows it
+     * @param layout the current layout; null until the node knows it
+     * @param incarnations this node's incarnation and those known of other nodes; null until the node knows them
+     * @param levels the levels that this node supports and uses; null until the node knows them
      */
     public PeerGate(
             NodeBus bus,
@@ -98,10 +102,10 @@ public final class PeerGate {
     }
 
     /**
-     * Checks the headers; to be called first.
+     * Checks the headers of a call. A handler calls this first.
      *
-     * @param mustName whether the caller must name its cluster; an operator's look at a node need not
-     * @return the deadline on the monotonic clock
+     * @param mustName whether the caller must name its cluster, which an operator who inspects a node need not do
+     * @return the call's deadline on the monotonic clock
      * @throws KvorumException FOREIGN_CLUSTER, WRONG_NODE, INVALID_REQUEST, DEADLINE_EXPIRED or NOT_READY
      */
     long enter(Exchange exchange, boolean mustName) {
@@ -124,8 +128,8 @@ public final class PeerGate {
     }
 
     /**
-     * Whether a node that looks for its cluster, and tells nothing of its own, has come to one that does not know its own yet.
-     * The headers of the answer say all there is.
+     * Whether the call is a seed probe, which carries no incarnation, and this node has no cluster yet either. In that
+     * case the response headers say all there is to say.
      */
     boolean isLookAtNewcomer(Exchange exchange) {
         if (exchange.header(NODE) == null || exchange.header(INCARNATION) != null) {
@@ -144,13 +148,13 @@ public final class PeerGate {
         return true;
     }
 
-    /** Whether the caller is a node of a version that compares clocks: these came with the level {@link Level#PROMISE_FLOOR}. */
+    /** Whether the caller's release compares clocks, a feature that came with the level {@link Level#PROMISE_FLOOR}. */
     boolean comparesClocks(Exchange exchange) {
         return SpokenLevels.parse(exchange.header(LEVEL)).build() >= Level.PROMISE_FLOOR.number();
     }
 
-    /** Puts the topology in force now on the answer. */
-    @SuppressWarnings("ReferenceEquality") // a changed topology is another object; comparing contents would cost
+    /** Adds the current topology to the response headers. */
+    @SuppressWarnings("ReferenceEquality") // a changed topology is a new object, and comparing contents would be costly
     void tellTopology(Exchange exchange) {
         Topology current = topology.get();
         if (current != known) {
@@ -163,7 +167,7 @@ public final class PeerGate {
         }
     }
 
-    /** This node's own, once a call has passed {@link #enter}. */
+    /** This node's incarnation, available once a call has passed {@link #enter}. */
     String incarnation() {
         return incarnations.get().ownText();
     }
@@ -173,8 +177,9 @@ public final class PeerGate {
     }
 
     /**
-     * What the node knew before the call: what it hears by it is no memory. While it looks for its cluster it tells nobody but
-     * nodes of its own id, for one of them may be itself, and another one must not run.
+     * Adds the incarnations that this node knew before the call to the response; what the call itself announces is not
+     * a memory. While this node is looking for its cluster, it reveals its incarnation only to callers with its own id.
+     * Such a caller is either this node itself, or a duplicate that must not run.
      */
     private void tellIncarnations(Exchange exchange) {
         Incarnations told = incarnations.get();
@@ -182,7 +187,8 @@ public final class PeerGate {
         if (told == null || caller == null) {
             return;
         }
-        // A new node tells its levels too: the founders of a cluster start at the one that they all speak.
+        // A new node reports its levels too, because the founders of a cluster start at the level that they all
+        // support.
         exchange.putHeader(LEVEL, levels.get().ownText());
         if (!(isMemberOfAny() || caller.equals(node))) {
             return;
@@ -195,7 +201,7 @@ public final class PeerGate {
     }
 
     /**
-     * Refuses a node of another cluster that asks for what people may ask for too, who name none.
+     * Refuses a node of another cluster on a route that is also open to operators, who name no cluster.
      *
      * @throws KvorumException FOREIGN_CLUSTER
      */
@@ -224,7 +230,10 @@ public final class PeerGate {
         return new KvorumException(FailureCode.NOT_READY, "Node " + node + " is still starting or joining a cluster");
     }
 
-    /** Refuses a node that would not understand the answer, and whose own calls would tell of an older member list. */
+    /**
+     * Refuses a node whose level is too low. It would not understand the response, and its own calls would announce an
+     * older member list.
+     */
     private void requireLevelInUse(Exchange exchange) {
         Levels own = levels.get();
         String said = exchange.header(LEVEL);
@@ -235,7 +244,10 @@ public final class PeerGate {
         }
     }
 
-    /** With a code that the released build knows too: it takes this node for one of another cluster, and shows the detail. */
+    /**
+     * Refuses a caller below the given level. The error code is one that the released build also knows, which then
+     * treats this node as part of another cluster and shows the detail.
+     */
     private void requireLevel(Exchange exchange, int least) {
         SpokenLevels said = SpokenLevels.parse(exchange.header(LEVEL));
         if (said.speaks() < least) {
@@ -268,14 +280,17 @@ public final class PeerGate {
         }
     }
 
-    /** What gives this node's keys their replicas at present. */
+    /** The placement that currently assigns replicas to this node's keys. */
     Placement placement() {
         Layout inForce = layout.get();
         return inForce == null ? configured : inForce.ring().placement();
     }
 
-    /** Once a move has set N, it comes with the member list. Before, nodes must agree on it, but for a newcomer that takes the cluster's. */
-    @SuppressWarnings("ReferenceEquality") // a changed layout is another object; comparing contents would cost
+    /**
+     * Whether a caller's placement is compatible with this node's. Once a move has set N, the member list carries it.
+     * Until then nodes must agree on N, except for a joining node that adopts the cluster's.
+     */
+    @SuppressWarnings("ReferenceEquality") // a changed layout is a new object, and comparing contents would be costly
     private boolean agrees(String theirs, Exchange exchange) {
         Topology members = topology.get();
         Layout inForce = layout.get();
@@ -292,7 +307,7 @@ public final class PeerGate {
             return false;
         }
         if (members == null || members.equals(Topology.NONE) || members.layout().quorum() != null) {
-            // A node that knows no cluster yet answers nothing but that.
+            // Either the member list carries N, or this node has no cluster yet and reveals nothing but that fact.
             return true;
         }
         Applicant applicant = Applicant.parse(exchange.header(InternalHeaders.APPLICANT));
@@ -301,7 +316,10 @@ public final class PeerGate {
                 && (!applicant.isNGiven() || applicant.makesGrow(members, own.n(), isNGiven));
     }
 
-    /** Whether newcomers may take this node's N. They would add majorities for W and R, which may not meet other quorums. */
+    /**
+     * Whether joining nodes may adopt this node's N. They would use majorities for W and R, which might not intersect
+     * other quorums.
+     */
     private boolean tellsN(Topology members) {
         Levels own = levels.get();
         Layout inForce = layout.get();
@@ -310,20 +328,23 @@ public final class PeerGate {
                 || !inForce.spec().equals(QuorumSpec.majoritiesOf(inForce.spec().n()))) {
             return false;
         }
-        // A lone member that has just started is about to use the level that it speaks.
+        // A lone member that has just started is about to use the level that it supports.
         int level =
                 members.members().size() == 1 ? own.own().speaks() : own.own().uses();
         return level >= Level.PROMISE_FLOOR.number();
     }
 
-    /** Puts on the answer by which N a newcomer is to find the replicas of a key. */
+    /** Adds this node's placement to the response, so that a joining node can adopt its N. */
     void tellPlacement(Exchange exchange) {
         if (tellsN(topology.get())) {
             exchange.putHeader(PLACEMENT, placement().toString());
         }
     }
 
-    /** Mostly read in the log of the other node, so it names both, and says which one can change if that is known here. */
+    /**
+     * Describes a placement mismatch. The text is usually read in the other node's log, so it names both nodes, and
+     * says which one can be changed if this node knows.
+     */
     private String placementsDiffer(String theirs, String callerOrNull) {
         String caller = callerOrNull == null ? "the sender" : callerOrNull;
         String placement = placement().toString();
@@ -349,8 +370,9 @@ public final class PeerGate {
     }
 
     /**
-     * Refuses what is meant for another node, before lives are told: what the sender knows of that one would make this one
-     * believe that it lost its data. The topology on the answer tells the sender where the two are now.
+     * Refuses a call meant for another node. This must precede the exchange of incarnations, because what the sender
+     * knows of the other node would make this node believe that it had lost its data. The topology in the response
+     * tells the sender where both nodes are now.
      */
     private void requireReceiver(Exchange exchange) {
         String receiver = exchange.header(RECEIVER);
@@ -368,14 +390,17 @@ public final class PeerGate {
         return header == null ? defaultMillis : Math.min(maxMillis, number(InternalHeaders.DEADLINE, header));
     }
 
-    /** @throws KvorumException DEADLINE_EXPIRED when nobody waits for the answer any more */
+    /** @throws KvorumException DEADLINE_EXPIRED if the caller no longer waits for the response */
     static void requireTime(Exchange exchange, long deadlineNanos) {
         if (exchange.remainingMillis(deadlineNanos) <= 0) {
             throw new KvorumException(FailureCode.DEADLINE_EXPIRED, "The request timed out before processing began");
         }
     }
 
-    /** Completes when this node knows at least what the caller knows; at once when they agree. */
+    /**
+     * Completes when this node has learned the caller's incarnations and topology; at once if the two nodes already
+     * agree.
+     */
     Future<Void> caughtUp(Exchange exchange, long deadlineNanos) {
         Future<Void> heard = heard(exchange, deadlineNanos);
         return heard.succeeded()
@@ -384,8 +409,8 @@ public final class PeerGate {
     }
 
     /**
-     * Completes when this node remembers what the caller tells of lives. To be awaited before each answer, for that tells the
-     * caller this node's life, and overwrites what the caller remembered of it.
+     * Completes when this node has recorded the incarnations that the caller announces. Await it before every response,
+     * because the response carries this node's incarnation and overwrites what the caller remembered of it.
      */
     Future<Void> heard(Exchange exchange, long deadlineNanos) {
         String caller = exchange.header(NODE);
@@ -402,7 +427,10 @@ public final class PeerGate {
         return bus.ask(hear, exchange.waitMillis(deadlineNanos));
     }
 
-    /** Nobody waits for it. A node tells it with every call, so one that goes by another member list now is heard later. */
+    /**
+     * Passes the caller's levels on without waiting. Every call carries them, so a caller with a different member list
+     * can be heard later.
+     */
     private void hearLevels(Exchange exchange, String caller) {
         String said = exchange.header(LEVEL);
         String digest = exchange.header(TOPOLOGY);

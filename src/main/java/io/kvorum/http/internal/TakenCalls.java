@@ -6,9 +6,9 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 
 /**
- * Remembers the last calls that must not be done twice, should something between two nodes deliver them again: a
- * forwarded write would be minted a second time, under another dot. There is one for the whole node, for the second may arrive
- * at another of its servers. Callable from any thread.
+ * The ids of recent calls that must not run twice, in case something between two nodes delivers them again. A forwarded
+ * write would otherwise be minted a second time, under another dot. The whole node shares one instance, because the
+ * duplicate may arrive at another of its servers. Callable from any thread.
  */
 public final class TakenCalls {
     private static final int REMEMBERED = 10_000;
@@ -16,10 +16,11 @@ public final class TakenCalls {
     private final LinkedHashSet<String> taken = new LinkedHashSet<>();
 
     /**
-     * Takes a call, once.
+     * Accepts a call unless it is a duplicate.
      *
-     * @param id null when its sender did not name it
-     * @throws KvorumException OUTCOME_UNKNOWN when it was taken before: what becomes of it, the first answer tells
+     * @param id the call's id; null if the sender gave none
+     * @throws KvorumException OUTCOME_UNKNOWN if the call was accepted before, because only the first response reports
+     *     its outcome
      */
     synchronized void take(String id) {
         if (id == null) {

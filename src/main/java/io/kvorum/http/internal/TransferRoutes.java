@@ -19,14 +19,14 @@ import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
 import java.util.function.Predicate;
 
-/** Key ranges that another node takes over: {@code /internal/transfer}. */
+/** The route {@code /internal/transfer}, which serves the key ranges that another node takes over. */
 final class TransferRoutes {
     private final NodeBus bus;
     private final KvorumConfig config;
     private final PeerGate gate;
     private final ReadGate readGate;
 
-    /** @param readGate what this node holds for sure */
+    /** @param readGate tells which data this node is certain to hold */
     TransferRoutes(NodeBus bus, KvorumConfig config, PeerGate gate, ReadGate readGate) {
         this.bus = bus;
         this.config = config;
@@ -34,7 +34,7 @@ final class TransferRoutes {
         this.readGate = readGate;
     }
 
-    /** One page, which ends with how to ask for the next; see {@link TransferCodec}. */
+    /** Serves one page, which ends with the cursor for the next; see {@link TransferCodec}. */
     Future<Answer> next(Exchange exchange) {
         long deadline = gate.enter(exchange, true);
         return JsonBodies.read(exchange, PeerCalls.TRANSFER.route(), config, deadline)
@@ -50,7 +50,8 @@ final class TransferRoutes {
         if (!cursors.equals(cursors(request))) {
             throw TransferCursors.outdated();
         }
-        // By the list that it knew before the call the caller would take it for one that knows less.
+        // Send the current member list. With the list from before the call, the caller would conclude that this node is
+        // behind.
         gate.tellTopology(exchange);
         Slice page = new Slice(slice.lines(), slice.digests(), cursors.of(slice.cursor()), slice.total());
         return Answer.lines(TransferCodec.encodePage(page, cursors.state()));

@@ -7,7 +7,7 @@ import io.kvorum.request.RequestFields;
 import io.netty.util.AsciiString;
 import io.vertx.core.http.HttpHeaders;
 
-/** The header {@code ETag} of answers, and what a read says of it. */
+/** The {@code ETag} header of responses, and the {@code If-None-Match} header of reads. */
 final class ETagHeaders {
     private static final CharSequence ETAG = HttpHeaders.createOptimized("ETag");
     private static final CharSequence IF_NONE_MATCH = HttpHeaders.createOptimized(RequestFields.IF_NONE_MATCH.header());
@@ -15,9 +15,10 @@ final class ETagHeaders {
     private ETagHeaders() {}
 
     /**
-     * Sets the header. Every read and write pays for this, so the header is made as the bytes that the encoder copies.
+     * Sets the {@code ETag} header. This runs for every read and write, so the value is built directly as the bytes
+     * that the encoder copies.
      *
-     * @param tag without quotes; null for no header
+     * @param tag the tag without quotes; null for no header
      */
     static void put(Exchange exchange, String tag) {
         if (tag == null) {
@@ -27,7 +28,8 @@ final class ETagHeaders {
         for (int i = 0; i < tag.length(); i++) {
             char c = tag.charAt(i);
             if (c <= '"' || c > '~') {
-                // No node gives itself such an actor. But a record may name any, and must stay readable.
+                // No node gives itself an actor with such characters, but a record may name any actor and must stay
+                // readable.
                 return;
             }
             quoted[i + 1] = (byte) c;
@@ -38,8 +40,8 @@ final class ETagHeaders {
     }
 
     /**
-     * Whether the reader has this very value already. Only its tag says so: programs that send {@code *} or anything else with every
-     * request rely on getting the value.
+     * Whether the client already has this exact value. Only a matching tag counts, because programs that send {@code *}
+     * or anything else with every request rely on getting the value.
      */
     static boolean isKnownToReader(Exchange exchange, String tag) {
         String known = exchange.headerList(IF_NONE_MATCH);

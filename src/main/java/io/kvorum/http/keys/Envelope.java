@@ -5,31 +5,33 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.MediaType;
 
-/** Whether a body is the JSON object around a value, which clients say in more ways than one. */
+/** Whether the body of a PUT is an envelope, the JSON object around a value, and how the client indicated that. */
 enum Envelope {
-    /** The body is the value, byte for byte. */
+    /** No envelope: the body is the value, byte for byte. */
     NONE,
-    /** The content type says that it is JSON. */
+    /** An envelope, because the content type is JSON. */
     SAID,
-    /** There is no content type, as with {@code curl -T}. */
+    /** An envelope, assumed because there is no content type, as with {@code curl -T}. */
     ASSUMED,
-    /** {@code curl -d} calls every body a form, and nobody means to store one. */
+    /** An envelope labeled as a form. {@code curl -d} labels every body that way, and no user means to store a form. */
     FORM;
 
     private static final String BYTES = "Content-Type: " + MediaType.BYTES_NAME;
     private static final String AS_IT_IS = BYTES + " to store the body as is";
 
     /**
-     * What the body of a PUT is by its content type.
+     * Classifies the body of a PUT by its content type.
      *
-     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE when it cannot be JSON in UTF-8, and nobody would want to store it
+     * @throws KvorumException UNSUPPORTED_MEDIA_TYPE if the body cannot be JSON in UTF-8, and is unlikely to be meant
+     *     as a value
      */
     static Envelope said(MediaType type, Accept accept) {
         if (type.isJson()) {
             type.requireUtf8();
             return SAID;
         }
-        // Who asks for JSON alone is a program, Kvorum's own client above all, and means the type that it names.
+        // A client that accepts only JSON is a program, most often Kvorum's own client, and means the type that it
+        // names.
         if (!type.isForm() || accept.isJsonOnly()) {
             return NONE;
         }
@@ -44,7 +46,7 @@ enum Envelope {
         return FORM;
     }
 
-    /** The refusal of a body that could not be read, with what may have been meant. */
+    /** Extends the refusal of an unreadable body with advice on what the client may have meant. */
     KvorumException explained(KvorumException refusal) {
         if (refusal.code() != FailureCode.INVALID_REQUEST) {
             return refusal;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The options of a request, from the places where HTTP has them. Immutable. */
+/** The reader of one operation's options from the query, headers and body of an HTTP request. Immutable. */
 public final class KeyOptions {
     private static final List<RequestField<?>> ALSO_IN_BODY =
             RequestFields.options(field -> field.isIn(Place.QUERY) && field.isIn(Place.BODY));
@@ -31,7 +31,7 @@ public final class KeyOptions {
     private final Operation operation;
     private final List<RequestField<?>> inQuery;
     private final List<String> parameters;
-    /** Those that stand in headers or the body. */
+    /** The options that may appear in headers or the body. */
     private final List<RequestField<?>> beside;
 
     private KeyOptions(Operation operation) {
@@ -46,24 +46,27 @@ public final class KeyOptions {
         return ALL.get(operation);
     }
 
-    /** Every method on a key takes the options of the others too, which say nothing about it. */
+    /**
+     * Whether an operation accepts an option. Every operation on a key also accepts the options of the others, which
+     * have no effect on it.
+     */
     private static boolean isTaken(RequestField<?> field, Operation operation) {
         return operation.isOfKey()
                 ? Arrays.stream(Operation.values()).anyMatch(other -> other.isOfKey() && field.isOn(other))
                 : field.isOn(operation);
     }
 
-    /** What the query says. */
+    /** Reads the options in the query. */
     public RequestOptions inQuery(Exchange exchange, String key) {
         QueryParameters query = exchange.parameters(parameters);
         return query.isEmpty() ? RequestOptions.NONE : RequestOptions.read(operation, key, inQuery, query::said);
     }
 
     /**
-     * What a request says in all places.
+     * Combines the options from the query, the headers and the body.
      *
-     * @param query what its query says
-     * @param body null when it is no JSON object
+     * @param query the options already read from the query
+     * @param body null if the body is not a JSON object
      */
     RequestOptions all(RequestOptions query, Exchange exchange, JsonFields body, String key) {
         RequestOptions others = RequestOptions.read(operation, key, beside, field -> said(exchange, body, field));

@@ -36,7 +36,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 
-/** Reads and writes of one key: {@code /kv/:key}. */
+/** The routes that read and write a single key: {@code /kv/:key}. */
 public final class KeyRoutes {
     private static final CharSequence CONTEXT = HttpHeaders.createOptimized(RequestFields.CONTEXT.header());
     private static final CharSequence EXPIRES = HttpHeaders.createOptimized(RequestFields.EXPIRES.header());
@@ -46,7 +46,10 @@ public final class KeyRoutes {
     private static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");
     private static final CharSequence CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
 
-    /** Else the scripts of a page that somebody stored could read and write all keys, for it comes from where the API is. */
+    /**
+     * Sandboxes raw values. A stored page has the same origin as the API, so its scripts could otherwise read and write
+     * all keys.
+     */
     private static final CharSequence SANDBOX = HttpHeaders.createOptimized("sandbox");
 
     private static final CharSequence SECURITY_POLICY = HttpHeaders.createOptimized("Content-Security-Policy");
@@ -70,9 +73,9 @@ public final class KeyRoutes {
         this.maxContextHeader = limits.headerBytes() / 2;
     }
 
-    /** What a request on a key says in its first line. */
+    /** The parsed request line of a request on a key. */
     private record Target(Operation operation, String key, RequestOptions options, long timeoutMillis) {
-        /** All that the request says beside key and value. */
+        /** All options of the request, including those in its headers and body. */
         RequestOptions options(Exchange exchange, JsonFields body) {
             return KeyOptions.of(operation).all(options, exchange, body, key);
         }
@@ -101,7 +104,10 @@ public final class KeyRoutes {
                 answer -> Future.succeededFuture(found(exchange, target, accept, answer)));
     }
 
-    /** Unlike a plain read, this one refuses a malformed {@code If-None-Match}, and takes {@code *} for any value. */
+    /**
+     * Serves a long poll. Unlike a plain read, it refuses a malformed {@code If-None-Match}, and lets {@code *} match
+     * any value.
+     */
     private Future<Answer> getWhenChanged(Exchange exchange, Target target, Accept accept) {
         RequestOptions options = target.options(exchange, null);
         WaitingRead read = watches.read(
@@ -144,14 +150,14 @@ public final class KeyRoutes {
         return Answer.json(AnswerJson.found(answer, context));
     }
 
-    /** An answer that holds a value's bytes as they were stored. */
+    /** Builds a response that contains a value's bytes exactly as they were stored. */
     private static Answer sandboxed(Exchange exchange, String type, List<byte[]> parts) {
         exchange.putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
         exchange.putHeader(SECURITY_POLICY, SANDBOX);
         return new Answer(200, type, parts);
     }
 
-    /** Taken for the whole, a part would replace the value (RFC 9110, section 14.5). */
+    /** Refuses a partial PUT, whose part would otherwise replace the whole value (RFC 9110, section 14.5). */
     private static void requireWhole(Exchange exchange) {
         if (exchange.header(CONTENT_RANGE) != null) {
             throw new KvorumException(
@@ -199,11 +205,11 @@ public final class KeyRoutes {
         }
     }
 
-    /** Any write but a put. Its body, if it has one, holds only options. */
+    /** Serves any write other than a put. The body, if there is one, holds only options. */
     public Future<Answer> writeWithoutValue(Operation operation, Exchange exchange) {
         Target target = target(operation, exchange);
         Accept.of(exchange).require(MediaType.JSON_NAME);
-        // As much as a put may have: a context that goes with one must go with the other.
+        // Use the same limit as a put, because a context that fits in a put must fit here too.
         return exchange.body(maxJson)
                 .compose(body -> admission.pass(
                         body.length,
@@ -215,7 +221,7 @@ public final class KeyRoutes {
         if (body.length == 0) {
             return WriteBody.withoutValue(operation, body);
         }
-        // As in a put, curl -d says that it is a form.
+        // As with a put, curl -d labels the body as a form.
         boolean form = MediaType.parse(exchange.header(HttpHeaders.CONTENT_TYPE))
                 .name()
                 .equals(MediaType.FORM_NAME);
@@ -251,7 +257,7 @@ public final class KeyRoutes {
                 .map(written -> written(exchange, target.operation(), options, written));
     }
 
-    /** A failed condition is answered with the headers that a read would have had. */
+    /** Adds the headers that a read would have had to the response for a failed condition. */
     private void showStanding(Exchange exchange, Throwable failureOrNull) {
         if (failureOrNull instanceof KvorumException failed && failed.code() == FailureCode.PRECONDITION_FAILED) {
             if (failed.facts().get("etag") instanceof String etag) {
@@ -266,14 +272,14 @@ public final class KeyRoutes {
         }
     }
 
-    /** The context of an answer, which becomes a header too. */
+    /** Encodes the context for a response body, and also sets it as a header. */
     private String contextOf(Exchange exchange, String key, Versioned versioned) {
         String context = ContextToken.of(versioned).encode(key);
         putContext(exchange, context);
         return context;
     }
 
-    /** Leaves out a context that is so long that clients might refuse the headers. */
+    /** Sets the context header, unless the context is so long that clients might refuse the headers. */
     private void putContext(Exchange exchange, String context) {
         if (context.length() <= maxContextHeader) {
             exchange.putHeader(CONTEXT, context);

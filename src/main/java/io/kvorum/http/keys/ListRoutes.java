@@ -14,9 +14,9 @@ import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
 import java.io.ByteArrayOutputStream;
 
-/** Lists of keys: {@code /kv}. */
+/** The route that lists keys: {@code GET /kv}. */
 public final class ListRoutes {
-    /** Tells a backup that it is none of all keys. */
+    /** A response header that tells a backup that the list does not cover all keys. */
     private static final String PARTIAL = "X-Kvorum-Partial";
 
     private static final String BOTH = MediaType.JSON_NAME + ", " + MediaType.NDJSON_NAME;
@@ -27,7 +27,7 @@ public final class ListRoutes {
         this.gateway = gateway;
     }
 
-    /** A page as one object, or a stream of lines for who prefers that. */
+    /** Responds with one page as a JSON object, or with a stream of lines if the client prefers NDJSON. */
     public Future<Answer> list(Exchange exchange) {
         RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
         Accept accept = Accept.of(exchange);
@@ -47,7 +47,7 @@ public final class ListRoutes {
                         .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_NAME : MediaType.JSON_NAME, body));
     }
 
-    /** A list as lines, made while they are sent. */
+    /** A list in NDJSON, produced while it is sent. */
     private static final class Lines {
         private static final int PAGE_KEYS = 1_000;
 
@@ -55,13 +55,13 @@ public final class ListRoutes {
         private long left;
         private boolean isMarked;
 
-        /** @param limit the most keys, null for all */
+        /** @param limit the maximum number of keys; null for all */
         Lines(ListWalk walk, Long limit) {
             this.walk = walk;
             this.left = limit == null ? Long.MAX_VALUE : limit;
         }
 
-        /** Begins with the first page, so that a list which cannot begin has the status of its failure. */
+        /** Reads the first page before responding, so that a list that cannot start gets the status of its failure. */
         Future<Answer> answer() {
             return next().map(first -> Answer.stream(MediaType.NDJSON_NAME, first, this::next));
         }

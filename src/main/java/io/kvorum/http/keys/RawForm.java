@@ -7,14 +7,17 @@ import io.kvorum.json.Utf8;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
 
-/** Which clients get a value's bytes alone instead of the JSON around them, and under which type. */
+/**
+ * Content negotiation for reads: decides whether a client gets a value's raw bytes instead of the JSON envelope, and
+ * under which media type.
+ */
 final class RawForm {
     private static final String TEXT_NAME = "text/plain";
     private static final String TEXT = TEXT_NAME + "; charset=utf-8";
 
     private RawForm() {}
 
-    /** The type of the value alone, which the client asked for by name. */
+    /** The media type of a value for a client that explicitly asked for the raw form. */
     static String type(Value value) {
         return value.isJson()
                 ? MediaType.JSON_NAME
@@ -22,9 +25,9 @@ final class RawForm {
     }
 
     /**
-     * The type of the bytes.
+     * Chooses the media type of the raw bytes.
      *
-     * @return null when the client gets JSON, as everybody does who does not say that the bytes are liked better
+     * @return null if the client gets JSON, as every client does unless it prefers the raw bytes
      * @throws KvorumException NOT_ACCEPTABLE
      */
     static String typeOrNull(Accept accept, Value value) {
@@ -47,13 +50,16 @@ final class RawForm {
         return raw > json || (raw == json && accept.isAddressBar() && isShown(type)) ? type : null;
     }
 
-    /** Another node may have let in a type that would not do as a header. */
+    /**
+     * The value's stored media type, validated again because another node may have accepted a type that is not valid in
+     * a header.
+     */
     private static String typeOfBytes(Value value) {
         String type = value.contentType();
         return type != null && RequestRules.isContentType(type) ? type : MediaType.BYTES_NAME;
     }
 
-    /** Whether a browser shows it, while in JSON it would be a wall of letters. */
+    /** Whether a browser can display the type, which in JSON would be a wall of Base64. */
     private static boolean isShown(String type) {
         String name = MediaType.nameOf(type);
         return name.startsWith("image/") || name.startsWith("audio/") || name.startsWith("video/");

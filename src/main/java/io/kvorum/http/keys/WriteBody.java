@@ -11,10 +11,10 @@ import io.kvorum.version.Value;
 import java.util.Map;
 
 /**
- * What the body of a write says.
+ * The parsed body of a write.
  *
- * @param value what to store; null in a delete or a patch
- * @param members of the JSON object, null when the body is none
+ * @param value the value to store; null in a delete or a patch
+ * @param members the fields of the JSON object; null if the body is not one
  */
 public record WriteBody(Value value, JsonFields members) {
     private static final Map<Operation, JsonShape> SHAPES = Operation.table(Operation::isWrite, WriteBody::shape);
@@ -29,7 +29,7 @@ public record WriteBody(Value value, JsonFields members) {
     }
 
     /**
-     * The JSON envelope around a value.
+     * Parses the JSON envelope around a value.
      *
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
@@ -39,7 +39,7 @@ public record WriteBody(Value value, JsonFields members) {
     }
 
     /**
-     * JSON that is the value itself.
+     * Parses a JSON body that is the value itself.
      *
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
@@ -48,7 +48,7 @@ public record WriteBody(Value value, JsonFields members) {
     }
 
     /**
-     * What a request without a value may say, nothing included.
+     * Parses the body of a write without a value, which may be empty.
      *
      * @throws KvorumException INVALID_REQUEST
      */

@@ -5,15 +5,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * Buffers with room for the head of an answer and a small body behind it. The encoder writes both as one piece then, which
- * costs less on the way to the socket than two, and one call of the kernel less.
+ * An allocator whose buffers have space for a response's head and a small body. The encoder then writes both as one
+ * piece, which costs less on the way to the socket than two pieces, and saves a system call.
  */
 final class AnswerBuffers extends AbstractByteBufAllocator {
     private static final int MIN = 1024;
 
     private final ByteBufAllocator source;
 
-    /** @param source makes the buffers */
+    /** @param source the allocator that provides the buffers */
     AnswerBuffers(ByteBufAllocator source) {
         super(true);
         this.source = source;

@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** The {@code Date} of answers (RFC 9110, section 6.6.1), put into words once a second. Used on one event loop. */
+/** The {@code Date} header of responses (RFC 9110, section 6.6.1), formatted once a second. Used on one event loop. */
 public final class AnswerDate {
     private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)

@@ -1,16 +1,19 @@
 package io.kvorum.http.server;
 
-/** Whom a path serves, and so which bounds hold for it. */
+/** The kind of caller that a path serves, which determines the limits that apply to it. */
 public enum Audience {
-    /** Clients that read and write: bounded in number, and only once the node is ready. */
+    /** Clients that read and write keys: limited in number, and served only once the node is ready. */
     DATA(true, true),
-    /** Operators' view of the cluster: bounded in number. */
+    /** Operators who inspect or change the cluster: limited in number. */
     CLUSTER(true, false),
-    /** Browsers that load the console, which is no part of the API: bounded in number. */
+    /** Browsers that load the console, which is not part of the API: limited in number. */
     BROWSERS(true, false),
-    /** Other nodes: they bound themselves, and a full node must still take what it has acknowledged elsewhere. */
+    /**
+     * Other nodes: unlimited, because they limit themselves, and a node at capacity must still accept what it has
+     * acknowledged elsewhere.
+     */
     NODES(false, false),
-    /** Probes and scrapers: must work above all when the node is in trouble. */
+    /** Health probes and metrics scrapers: unlimited, because they matter most when the node is in trouble. */
     PROBES(false, false);
 
     private final boolean bounded;

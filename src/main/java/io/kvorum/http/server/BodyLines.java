@@ -9,11 +9,11 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.function.LongConsumer;
 
 /**
- * Reads one request's body line by line, and no faster than somebody takes the lines: it may be longer than any memory. Used on one
- * event loop.
+ * A reader that delivers a request body line by line. It reads no faster than the lines are consumed, so the body may
+ * be larger than memory. Used on one event loop.
  */
 public final class BodyLines implements UploadTimeout.Upload {
-    /** So much waits to be taken before the client has to pause; a longer line comes whole all the same. */
+    /** Reading pauses when more than this is buffered. A longer line is still read to its end. */
     private static final int ENOUGH_BYTES = 256 * 1024;
 
     private final HttpServerRequest request;
@@ -28,11 +28,12 @@ public final class BodyLines implements UploadTimeout.Upload {
     private boolean paused;
 
     /**
-     * Begins to read.
+     * Starts reading.
      *
-     * @param longest bytes that a line may have
-     * @param memory is told how many bytes more wait here, and may refuse by a {@link KvorumException}; less than 0 when there are fewer
-     * @param listener hears that there are new lines, or that the body has ended in any way
+     * @param longest the maximum length of a line, in bytes
+     * @param memory receives each change in the number of buffered bytes, and may refuse an increase by throwing a
+     *     {@link KvorumException}
+     * @param listener runs when new lines have arrived, or the body has ended in any way
      */
     public BodyLines(
             HttpServerRequest request, int longest, LongConsumer memory, UploadTimeout uploads, Runnable listener) {
@@ -77,7 +78,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         }
         paused = enough;
         if (enough) {
-            // From now on it is not the client who is slow.
+            // Suspend the upload timeout, because from now on the delay is not the client's.
             watch.cancel();
             request.pause();
         } else {
@@ -90,7 +91,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         return failure != null || lines.isComplete();
     }
 
-    /** @param why null when all has come */
+    /** @param why the failure; null if the whole body has arrived */
     private void end(KvorumException why) {
         if (isEnded()) {
             return;
@@ -99,7 +100,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         if (why == null) {
             lines.end();
         } else {
-            // Of a body that broke off nobody can tell what the rest of it would have said.
+            // Drop the buffered lines, because there is no telling what the rest of a truncated body would have said.
             failure = why;
             lines.clear();
             account();
@@ -108,9 +109,9 @@ public final class BodyLines implements UploadTimeout.Upload {
     }
 
     /**
-     * The next line that is not blank; null when there is none at present.
+     * Returns the next non-blank line, or null if none is available at the moment.
      *
-     * @throws KvorumException TOO_LARGE when it is too long, once; the one after it comes next
+     * @throws KvorumException TOO_LARGE if the line is too long; the next call continues with the following line
      */
     public byte[] next() {
         try {
@@ -121,7 +122,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         }
     }
 
-    /** The number of the line that was taken last; the first is 1. */
+    /** The number of the line that was returned last, starting at 1. */
     public long number() {
         return lines.number();
     }
@@ -131,7 +132,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         return failure != null || lines.isOver();
     }
 
-    /** Why the body broke off; null unless it did. */
+    /** The failure that cut the body short; null if there was none. */
     public KvorumException failure() {
         return failure;
     }
@@ -141,7 +142,7 @@ public final class BodyLines implements UploadTimeout.Upload {
         return length;
     }
 
-    /** Memory is only taken for what has come. */
+    /** Does nothing, because this reader reserves memory only for bytes that have arrived. */
     @Override
     public void takesLong() {}
 

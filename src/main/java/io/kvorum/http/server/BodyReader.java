@@ -13,12 +13,15 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/** Collects one request's body up to a limit. Used on one event loop. */
+/** A reader that collects a whole request body, up to a limit. Used on one event loop. */
 public final class BodyReader implements UploadTimeout.Upload {
     private static final byte[] EMPTY = new byte[0];
-    /** How much of a body that nobody wants is let pass, so that its sender gets to read the answer. */
+    /** How much of an unwanted body is read and discarded, so that its sender gets to read the response. */
     private static final long MAX_DISCARDED = 32L * 1024 * 1024;
-    /** More room than this is only made for what has come: anyone can declare a length. */
+    /**
+     * The maximum initial buffer. Beyond it the buffer grows only as data arrives, because any client can declare a
+     * large length.
+     */
     private static final int MADE_AT_FIRST = 64 * 1024;
 
     private static final int GROWTH = 4;
@@ -33,8 +36,8 @@ public final class BodyReader implements UploadTimeout.Upload {
     private long taken;
 
     /**
-     * @param memory is told how many bytes more the body takes, before it does, and may refuse by a {@link KvorumException}; less
-     *     than 0 when it takes fewer
+     * @param memory receives each change in the body's memory before it happens, and may refuse an increase by throwing
+     *     a {@link KvorumException}
      */
     public BodyReader(HttpServerRequest request, int limit, LongConsumer memory) {
         this.request = request;
@@ -43,8 +46,8 @@ public final class BodyReader implements UploadTimeout.Upload {
     }
 
     /**
-     * The whole body; fails with TOO_LARGE beyond the limit, INVALID_REQUEST when the body breaks off or is malformed, or as
-     * the memory refuses.
+     * Reads the whole body. Fails with TOO_LARGE beyond the limit, with INVALID_REQUEST if the body is truncated or
+     * malformed, or with the refusal of the memory budget.
      */
     public Future<byte[]> read() {
         long announced = declaredLength();
@@ -60,7 +63,7 @@ public final class BodyReader implements UploadTimeout.Upload {
         return promise.future();
     }
 
-    /** Tells a client to send the body that waits for it. */
+    /** Sends 100 Continue to a client that waits for it before sending the body. */
     static void goAhead(HttpServerRequest request) {
         if (request.version() != HttpVersion.HTTP_1_0
                 && "100-continue".equalsIgnoreCase(request.headers().get(HttpHeaders.EXPECT))) {
@@ -90,7 +93,7 @@ public final class BodyReader implements UploadTimeout.Upload {
 
     private long declaredLength() {
         String header = request.headers().get(HttpHeaders.CONTENT_LENGTH);
-        // The decoder refuses whatever is no number.
+        // The decoder has already refused any value that is not a number.
         return header == null ? 0 : Long.parseLong(header.strip());
     }
 
@@ -130,7 +133,10 @@ public final class BodyReader implements UploadTimeout.Upload {
         }
     }
 
-    /** Counts down from the declared length, so that the last step copies a quarter of the body and not nearly all of it. */
+    /**
+     * Chooses the next buffer size by dividing down from the declared length, so that the last resize copies a quarter
+     * of the body instead of nearly all of it.
+     */
     private int stepToDeclared(int needed) {
         int room = declared;
         while (room > MADE_AT_FIRST && room / GROWTH >= needed) {
@@ -156,7 +162,7 @@ public final class BodyReader implements UploadTimeout.Upload {
                         : "Cannot read the request body (" + failure.getMessage() + ")");
     }
 
-    /** Lets the rest of a body pass unread; hangs up on a sender that does not stop. */
+    /** Discards the rest of a body, and closes the connection if the sender does not stop. */
     public static void discard(HttpServerRequest request) {
         long[] discarded = new long[1];
         request.handler(chunk -> {

@@ -3,34 +3,37 @@ package io.kvorum.http.server;
 import io.kvorum.runtime.Descriptors;
 
 /**
- * How many connections the server takes: as many as configured, unless the process may not open so many sockets. A node that runs
- * out of descriptors can open no file for its log either.
+ * The limits on a node's incoming connections: as configured, unless the process may not open that many sockets. A node
+ * that ran out of file descriptors could not open files for its log either.
  *
- * @param open at one time, whoever opened them
- * @param reserved beyond these, for other nodes and probes
- * @param shortage for the log at start when they are fewer than configured, else null
- * @param serious whether they are so few that somebody should do something about it
+ * @param open the maximum number of open connections, from all callers
+ * @param reserved the number of additional connections for other nodes and probes
+ * @param shortage a message for the startup log if the limit is lower than configured, and otherwise null
+ * @param serious whether the limit is so low that the operator should act
  */
 public record ConnectionLimits(int open, int reserved, String shortage, boolean serious) {
-    /** Three other nodes' calls in a busy hour, and probes. */
+    /** Enough reserved connections for the calls of three other nodes at peak load, and for probes. */
     private static final int RESERVED = 256;
-    /** For the log, the snapshot, libraries, and the calls to other nodes. */
+    /** The descriptors that the node keeps for its log, snapshots, libraries and calls to other nodes. */
     private static final int OWN = 512;
-    /** Of few descriptors a quarter is reserved, and the node keeps another. */
+    /** If descriptors are scarce, a quarter goes to reserved connections, and another quarter to the node itself. */
     private static final int PART = 4;
-    /** The default asks for more than many systems give to everybody, and more than most clusters need. */
+    /**
+     * A shortage is serious only below a quarter of the configured limit. The default is more than many systems allow,
+     * and more than most clusters need.
+     */
     private static final int SERIOUS_PART = 4;
 
-    /** How many of the connections watches and waiting reads may take. The rest is left to the writes that they wait for. */
+    /** How many connections watches and long polls may use. The rest is left for the writes that they wait for. */
     int followers() {
         return open - open / PART;
     }
 
     /**
-     * The limits of a node.
+     * Computes the limits of a node.
      *
      * @param configured {@code limits.connections}
-     * @param descriptors that the process may have open, files included
+     * @param descriptors the number of descriptors that the process may have open, including files
      * @param hasTable whether the node keeps its records on disk
      */
     public static ConnectionLimits within(int configured, long descriptors, boolean hasTable) {

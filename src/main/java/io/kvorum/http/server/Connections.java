@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open connections of one server: counts them, turns away those that are too many for the node, and sees to it that an answer
- * costs little on its way to the socket. Used on the server's event loop.
+ * The open connections of one server. This class counts them, rejects those beyond the node's limit, and tunes their
+ * pipelines so that writing a response is cheap. Used on the server's event loop.
  */
 public final class Connections {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
@@ -27,12 +27,12 @@ public final class Connections {
     private final ServerLoad load;
     private final ReservedConnections reserved;
     private final IdleTimeout silence;
-    /** Made with the first connection, for all. */
+    /** The allocator shared by all connections, created with the first one. */
     private AnswerBuffers buffers;
 
     /**
-     * @param idleMillis for how long one may be silent
-     * @param patienceMillis for how long one beyond the limit may
+     * @param idleMillis how long a connection may be idle
+     * @param patienceMillis how long a connection beyond the limit may be idle
      */
     public Connections(ServerLoad load, long idleMillis, long patienceMillis, Scheduler scheduler) {
         this.load = load;
@@ -40,15 +40,15 @@ public final class Connections {
         this.silence = new IdleTimeout(idleMillis, scheduler);
     }
 
-    /** Those beyond the limit. */
+    /** The connections beyond the limit. */
     public ReservedConnections reserved() {
         return reserved;
     }
 
     /**
-     * To be told of each before anything is read.
+     * Registers a new connection. Call it before anything is read.
      *
-     * @param below adds what lies between HTTP and the socket, see {@link TlsPort#receive}
+     * @param below adds the handlers between HTTP and the socket; see {@link TlsPort#receive}
      */
     public void opened(HttpConnection connection, Consumer<Channel> below) {
         int open = load.connectionOpened();
@@ -76,13 +76,13 @@ public final class Connections {
         silence.add(channel);
     }
 
-    /** Something is under way on a connection, although nothing moves: for now it does not count as silent. */
+    /** Resets the idle timeout of a connection whose request is in progress although no bytes are moving. */
     public static void keepOpen(HttpConnection connection) {
-        // A flush is what is watched, of nothing too.
+        // The idle timeout counts any flush as activity, even an empty one.
         VertxNetty.handlerContext(connection).channel().flush();
     }
 
-    /** Says whether the request on a connection waits for events, which may take longer than a connection may be silent. */
+    /** Marks whether the request on a connection is waiting for events, which may take longer than the idle timeout. */
     public static void setFollowing(HttpConnection connection, boolean following) {
         VertxNetty.handlerContext(connection)
                 .channel()
@@ -90,8 +90,10 @@ public final class Connections {
                 .set(following);
     }
 
-    /** Closes a connection at once. An orderly close waits until the other side has read all that was written. */
-    @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
+    /**
+     * Closes a connection at once. An orderly close would wait until the client has read everything that was written.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the close is observed like any other
     public static void abort(HttpConnection connection) {
         ChannelHandlerContext first =
                 VertxNetty.handlerContext(connection).pipeline().firstContext();
@@ -104,31 +106,31 @@ public final class Connections {
         pipeline.addFirst(new LastWords());
         below.accept(pipeline.channel());
         if (pipeline.get(ChunkedWriteHandler.class) != null) {
-            // It sends files, and there are none here.
+            // This handler only serves to send files, which the API never does.
             pipeline.remove(ChunkedWriteHandler.class);
         }
         if (!gathers(pipeline.channel().eventLoop())) {
-            // Answers that become known in one turn of the loop, as those to all writes of one fsync do, leave at
-            // its end in a row: a client with many connections then wakes once and not for each.
+            // Responses that become ready in one loop turn, such as those to all writes of one fsync, are flushed
+            // together at its end. A client with many connections then wakes once instead of once for each.
             pipeline.addFirst(new FlushConsolidationHandler(
                     FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         }
     }
 
     /**
-     * What was written before a close goes out before it. Vert.x flushes when a read is over, and hangs up in the middle of one
-     * when a part of a body is no valid HTTP.
+     * A handler that flushes pending writes before a close. Vert.x flushes only when a read is complete, but closes the
+     * connection in the middle of a read if part of a body is not valid HTTP.
      */
     static final class LastWords extends ChannelOutboundHandlerAdapter {
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // the promise tells whoever closes
+        @SuppressWarnings("FutureReturnValueIgnored") // the promise notifies the caller
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
             context.flush();
             context.close(promise);
         }
     }
 
-    /** Whether a loop hands to the kernel what was flushed when its turn ends anyway; only that of io_uring does. */
+    /** Whether a loop already defers flushed writes to the end of its turn, which only the io_uring loop does. */
     static boolean gathers(EventLoop loop) {
         return loop instanceof IoEventLoop io && io.isIoType(IoUringIoHandler.class);
     }

@@ -19,15 +19,15 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /**
- * The beginning of one connection: tells TLS from plain HTTP by the first byte, and sees the handshake through. Then it leaves the
- * pipeline, so requests pay nothing for it.
+ * The Netty handler for the start of one connection. It tells TLS from cleartext HTTP by the first byte, and drives the
+ * TLS handshake. It then removes itself from the pipeline, so it costs requests nothing.
  */
 final class Handshake extends ChannelDuplexHandler {
-    /** From the connection's opening. */
+    /** The handshake timeout, counted from the opening of the connection. */
     static final long PATIENCE_MILLIS = 10_000;
-    /** The type of a TLS record that holds a handshake. No request of HTTP begins with it. */
+    /** The type of a TLS handshake record. No HTTP request begins with this byte. */
     private static final byte HELLO = 22;
-    /** What comes while a step waits for its turn piles up in memory. Beyond this it stays in the socket. */
+    /** The limit on bytes that pile up in memory while a step waits for its turn. Further bytes stay in the socket. */
     private static final int MAX_BYTES = 32 * 1024;
 
     private static final String REFUSED_CERTIFICATE = "this node rejected the certificate ";
@@ -36,7 +36,7 @@ final class Handshake extends ChannelDuplexHandler {
     private final InetAddress from;
     private final Supplier<Credentials> credentials;
     private final Scheduler scheduler;
-    /** What has come, and waits for its turn. */
+    /** The bytes that have arrived and wait for their turn. */
     private final Queue<ByteBuf> unread = new ArrayDeque<>();
 
     private ChannelHandlerContext context;
@@ -86,13 +86,14 @@ final class Handshake extends ChannelDuplexHandler {
             read.channel().config().setAutoRead(false);
         }
         if (unread.isEmpty()) {
-            // The engine does the key exchange as it reads, on this loop. So even reading waits for its turn.
+            // The TLS engine performs the key exchange as it reads, on this loop, so even reading has to wait for its
+            // turn.
             place.compute(() -> context.executor().execute(this::feed));
         }
         unread.add(arrived);
     }
 
-    /** Hands to the engine what has come. */
+    /** Passes the buffered bytes to the TLS engine. */
     private void feed() {
         if (unread.isEmpty()) {
             return;
@@ -106,7 +107,9 @@ final class Handshake extends ChannelDuplexHandler {
         context.fireChannelReadComplete();
     }
 
-    /** During a handshake Netty asks for more even when reading is paused. */
+    /**
+     * Suppresses reads beyond the limit, because during a handshake Netty asks for more even when reading is paused.
+     */
     @Override
     public void read(ChannelHandlerContext asked) {
         if (bytes <= MAX_BYTES) {
@@ -114,11 +117,14 @@ final class Handshake extends ChannelDuplexHandler {
         }
     }
 
-    /** No refusal: balancers open a connection just to see that they can. */
+    /**
+     * Ends the handshake without counting a refusal, because load balancers open connections just to check that they
+     * can.
+     */
     @Override
     public void channelInactive(ChannelHandlerContext closed) {
         if (tls != null) {
-            // It may be the alert that says why the caller has left.
+            // The buffered bytes may hold the TLS alert that says why the client left.
             feed();
         }
         end();
@@ -164,7 +170,7 @@ final class Handshake extends ChannelDuplexHandler {
 
     private void compute(Runnable step) {
         if (tls.handshakeFuture().isSuccess()) {
-            // A change of keys, which costs no more than a request.
+            // A step after the handshake is a key update, which costs no more than a request.
             step.run();
         } else if (context.executor().inEventLoop()) {
             place.compute(step);
@@ -178,7 +184,7 @@ final class Handshake extends ChannelDuplexHandler {
         List<X509Certificate> chain = Certificates.ofPeer(session);
         TlsState state = new TlsState(chain, credentials);
         if (!chain.isEmpty() && state.certified() == null) {
-            // The engine does not look at the certificate of a session that is resumed.
+            // The TLS engine does not check the certificate of a resumed session.
             refuse(
                     TlsPort.Refusal.FAILED,
                     REFUSED_CERTIFICATE
@@ -191,14 +197,14 @@ final class Handshake extends ChannelDuplexHandler {
             return;
         }
         if (session.getProtocol().equals("TLSv1.2") && !(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
-            // So a renegotiation fails before it costs anything. The JDK's switch for that holds for the whole process.
-            // BoringSSL refuses by itself.
+            // This makes a renegotiation fail before it costs anything. The JDK's own switch would affect the whole
+            // process, and BoringSSL refuses renegotiation by itself.
             tls.engine().setEnabledProtocols(new String[0]);
         }
         state.attachTo(context.channel());
         port.succeeded();
         admitted = true;
-        // Not at once: the engine is in the middle of a read.
+        // Deferred, because the TLS engine is in the middle of a read.
         context.executor().execute(this::leavePipeline);
     }
 
@@ -210,17 +216,17 @@ final class Handshake extends ChannelDuplexHandler {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
+    @SuppressWarnings("FutureReturnValueIgnored") // the close is observed like any other
     private void refuse(TlsPort.Refusal refusal, String why) {
         if (end()) {
             dropUnread();
             port.refused(from, refusal, why);
-            // Not at once: the engine has yet to send the alert that tells the caller why.
+            // Deferred, because the TLS engine has yet to send the alert that tells the client why.
             context.executor().execute(() -> context.close());
         }
     }
 
-    /** Whether it had not ended before. */
+    /** Ends the handshake; returns false if it had already ended. */
     private boolean end() {
         if (ended) {
             return false;

@@ -15,14 +15,15 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The handshakes under way, and whose turn it is. A stranger can ask for a millisecond of arithmetic with one packet, so that is done
- * beside the event loop, few steps at a time, and for each source in turn. Used on the server's event loop.
+ * The scheduler of the TLS handshakes in progress. An unauthenticated client can demand a millisecond of computation
+ * with one packet, so handshake steps run off the event loop, a few at a time, and round-robin by source address. Used
+ * on the server's event loop.
  */
 final class Handshakes {
     private final int most;
     private final Function<Runnable, Future<?>> workers;
     private final Map<String, Set<Place>> bySource = new HashMap<>();
-    /** The source whose turn it is comes first. */
+    /** The waiting steps by source, with the source whose turn is next first. */
     private final Map<String, Queue<Place>> waiting = new LinkedHashMap<>();
 
     private int freeSteps;
@@ -30,9 +31,9 @@ final class Handshakes {
     private long begun;
 
     /**
-     * @param most under way at one time
-     * @param steps that the workers may have at one time
-     * @param workers run a task on another thread, and tell of its end on this one
+     * @param most the maximum number of concurrent handshakes
+     * @param steps the maximum number of steps handed to the workers at one time
+     * @param workers runs a task on another thread, and completes its future on this thread
      */
     Handshakes(int most, int steps, Function<Runnable, Future<?>> workers) {
         this.most = most;
@@ -41,9 +42,10 @@ final class Handshakes {
     }
 
     /**
-     * There is always a place for a new one: the source that has most gives up its oldest.
+     * Admits a new handshake. At the limit, the source with the most handshakes loses its oldest, so a new one always
+     * gets a slot.
      *
-     * @param displaced runs when this one has lost its place so
+     * @param displaced runs if the new handshake later loses its slot in that way
      */
     Place begin(String source, Runnable displaced) {
         if (underWay == most) {
@@ -79,7 +81,7 @@ final class Handshakes {
         }
     }
 
-    /** That of one handshake. */
+    /** The slot of one handshake. */
     final class Place {
         private final String source;
         private final long number;
@@ -93,7 +95,10 @@ final class Handshakes {
             this.displaced = displaced;
         }
 
-        /** Has a step done. The oldest of a source goes first, lest all be half done when time is up. */
+        /**
+         * Queues a step. A source's oldest handshake goes first, so that its handshakes are not all half done when they
+         * time out.
+         */
         void compute(Runnable step) {
             if (!left) {
                 tasks.add(step);
@@ -104,7 +109,7 @@ final class Handshakes {
             }
         }
 
-        /** A step that still waits is dropped. Leaving twice is harmless. */
+        /** Releases the slot and drops any step that is still waiting. Idempotent. */
         void leave() {
             if (!left) {
                 left = true;

@@ -11,18 +11,21 @@ import io.vertx.core.http.HttpConnection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells whether the client of one connection has hung up. When a pause or a partition ends, a request and the close behind it arrive
- * together, but the loop reads the close a turn later. So a write that follows a silence lets the loop poll first, which takes
- * microseconds on an idle loop. Used on the connection's loop, but for {@link #hasHungUp}.
+ * A check of whether the client of one connection has disconnected. When a pause or a partition ends, a request and the
+ * close behind it arrive together, but the loop reads the close one turn later. A write that follows an idle period
+ * therefore lets the loop poll the socket first, which takes microseconds on an idle loop. Used on the connection's
+ * loop, except for {@link #hasHungUp}.
  */
 public final class HangUpCheck {
     private static final AttributeKey<HangUpCheck> KEY = AttributeKey.valueOf(HangUpCheck.class, "check");
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** The rest of this turn, and then enough for io_uring to submit a read and reap it. */
+    /**
+     * The loop turns to wait: the rest of the current turn, and then enough for io_uring to submit a read and reap it.
+     */
     private static final int TURNS = 4;
 
     private final Channel channel;
-    /** Null before the first write. */
+    /** The latest poll; null before the first write request. */
     private Future<Void> polled;
 
     private long lastNanos;
@@ -45,7 +48,10 @@ public final class HangUpCheck {
         return !channel.isActive();
     }
 
-    /** To be called when a write has been read. Completes when a close that was delayed along with it has been read too. */
+    /**
+     * Completes when any close that was delayed along with a write request has been read too. Call it after reading the
+     * request.
+     */
     public Future<Void> poll(long nowNanos, Scheduler scheduler) {
         if (polled == null || nowNanos - lastNanos > SILENCE_NANOS) {
             Promise<Void> done = Promise.promise();
@@ -56,7 +62,10 @@ public final class HangUpCheck {
         return polled;
     }
 
-    /** Netty runs a plain task in the same turn, but collects scheduled ones only once after each poll. */
+    /**
+     * Runs a task after a number of turns. Netty runs an ordinary task in the same turn, but collects scheduled tasks
+     * only once after each poll.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the task cannot fail
     private void afterTurns(int turns, Runnable task) {
         if (turns == 0) {

@@ -14,23 +14,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections on which nothing came or went for too long, or only a few bytes of what will perhaps be a request: each that
- * is open is missing to others. It looks at all of them now and then; Vert.x can do this too,
- * by taking the time at each read and listening to the end of each write, which is a fortieth of the time of a GET. Used on
- * the connections' event loop.
+ * The timeout that closes connections that are idle for too long, or that only trickle a few bytes of a possible
+ * request, because each open connection is one fewer for other clients. It checks all connections periodically. Vert.x
+ * has its own idle timeout, but that reads the clock on each read and listens for the end of each write, which costs a
+ * fortieth of the time of a GET. Used on the connections' event loop.
  */
 final class IdleTimeout {
     private static final Logger LOG = LoggerFactory.getLogger(IdleTimeout.class);
 
-    /** Looks in a row at which nothing has moved; so a connection may be silent for an eighth longer. */
+    /**
+     * The number of consecutive checks without activity that close a connection. A connection may thus stay idle an
+     * eighth longer than the timeout.
+     */
     private static final int LOOKS = 8;
-    /** A connection on which less than this comes between two answers is closed too, after twice the time of a silent one. */
+    /**
+     * The minimum progress between two responses. A connection that receives less is also closed, after twice the idle
+     * timeout.
+     */
     private static final int PIECE_BYTES = 1_024;
 
-    /** The slowest small body and its answer take less. */
+    /** The number of checks allowed for that progress. Even the slowest small body and its response take less. */
     private static final int LOOKS_AT_A_PIECE = 2 * LOOKS;
 
-    /** Set while a request waits for events. Its connection then counts as silent only if the client does not read. */
+    /** Set while a request waits for events. Its connection then counts as idle only if the client does not read. */
     static final AttributeKey<Boolean> FOLLOWING = AttributeKey.valueOf(IdleTimeout.class, "following");
 
     private final long silenceMillis;
@@ -38,13 +44,13 @@ final class IdleTimeout {
     private final Set<Watched> open = new HashSet<>();
     private boolean looking;
 
-    /** @param silenceMillis for how long a connection may be silent */
+    /** @param silenceMillis how long a connection may be idle */
     IdleTimeout(long silenceMillis, Scheduler scheduler) {
         this.silenceMillis = silenceMillis;
         this.scheduler = scheduler;
     }
 
-    /** Watches a connection until it is closed, by whomever. */
+    /** Monitors a connection until it is closed, for whatever reason. */
     void add(Channel channel) {
         Watched watched = new Watched();
         channel.pipeline().addFirst(watched);
@@ -71,12 +77,12 @@ final class IdleTimeout {
         lookLater();
     }
 
-    /** The handler next to the socket. */
+    /** The handler next to the socket, which records one connection's activity. */
     private static final class Watched extends ChannelDuplexHandler {
         private ChannelHandlerContext context;
         private boolean moved = true;
         private boolean progressed = true;
-        /** Bytes of the present piece; 0 before the first after an answer. */
+        /** The bytes received toward the minimum progress; 0 after a response, until more arrive. */
         private long piece;
 
         private long unsent;
@@ -107,13 +113,16 @@ final class IdleTimeout {
             flushed.flush();
         }
 
-        /** At once: a close by way of the channel waits until all is sent, and who reads nothing would be kept for ever. */
-        @SuppressWarnings("FutureReturnValueIgnored") // its end is heard of as that of any other
+        /**
+         * Closes at once. Closing through the channel waits until everything is sent, which would keep a client that
+         * never reads forever.
+         */
+        @SuppressWarnings("FutureReturnValueIgnored") // the close is observed like any other
         void close() {
             context.close();
         }
 
-        /** To be asked at each look. */
+        /** Whether the connection has timed out. Call it once for each check. */
         boolean isSilent() {
             long before = unsent;
             unsent = unsent();
@@ -128,7 +137,7 @@ final class IdleTimeout {
             return quietLooks == LOOKS || slowLooks == LOOKS_AT_A_PIECE;
         }
 
-        /** Bytes that the other side did not take yet: whoever reads a large answer slowly is not silent. */
+        /** The bytes that the client has not accepted yet. A client that reads a large response slowly is not idle. */
         private long unsent() {
             ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
             return buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();

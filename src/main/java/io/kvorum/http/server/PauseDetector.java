@@ -7,20 +7,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices by a heartbeat that an event loop has stood still. A socket does not tell how long a request has waited in it, so every
- * request that is read until the loop has caught up may be as old as the pause. A loop that is merely busy still runs its heartbeat.
- * Used on that loop, but for {@link #hasDelayed}.
+ * A heartbeat that detects when an event loop has been paused. A socket does not report how long a request has waited
+ * in it, so every request that is read before the loop has caught up may be as old as the pause. A loop that is merely
+ * busy still runs its heartbeat. Used on that loop, except for {@link #hasDelayed}.
  */
 public final class PauseDetector {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.health");
     private static final long BEAT_MILLIS = 250;
-    /** Shorter pauses happen on any crowded machine. */
+    /** The shortest gap that counts as a pause. Shorter gaps happen on any busy machine. */
     private static final long MIN_PAUSE_MILLIS = 1_000;
 
     private static final long CATCH_UP_BEAT_MILLIS = 25;
-    /** The loop has caught up after so many punctual beats in a row. */
+    /** The loop has caught up after this many consecutive beats on time. */
     private static final int PUNCTUAL_BEATS = 4;
-    /** An overloaded loop is never punctual, but has read all sockets after so many beats. */
+    /** An overloaded loop is never on time, but has read all its sockets after this many beats. */
     private static final int MAX_CATCH_UP_BEATS = 20;
 
     private final Clock clock;
@@ -34,7 +34,7 @@ public final class PauseDetector {
     /** @param caughtUpNanos when the loop had caught up with the last pause, unless it {@code isCatchingUp} */
     private record State(long beatNanos, long pauseMillis, boolean isCatchingUp, long caughtUpNanos) {}
 
-    /** @param usualTimeoutMillis a longer pause counts for every request, however patient it claims to be */
+    /** @param usualTimeoutMillis a pause longer than this counts for every request, however long its own timeout is */
     public PauseDetector(Clock clock, Scheduler scheduler, long usualTimeoutMillis) {
         this.clock = clock;
         this.scheduler = scheduler;
@@ -59,7 +59,7 @@ public final class PauseDetector {
         long now = clock.nanoTime();
         long gapMillis = TimeUnit.NANOSECONDS.toMillis(now - before.beatNanos());
         long awaitedMillis = before.isCatchingUp() ? before.pauseMillis() : 0;
-        // A short pause must not prolong the refusals after a long one, or a struggling node would never take writes
+        // A short pause must not prolong the refusals after a long one, or a struggling node would never accept writes
         // again.
         if (gapMillis >= Math.max(MIN_PAUSE_MILLIS, Math.min(awaitedMillis, usualTimeoutMillis))) {
             punctualBeats = 0;

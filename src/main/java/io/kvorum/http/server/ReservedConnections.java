@@ -11,19 +11,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open connections beyond the limit. Only other nodes keep one, so that there is always one for the next: a probe gets its
- * answer, anybody else a refusal, and whoever asks for nothing no more than a moment. Used on the server's event loop.
+ * The open connections beyond the configured limit. Only other nodes may keep such a connection, so that the reserve
+ * stays available. A probe gets its response, any other client gets a refusal, and a connection without a request is
+ * closed after a short wait. Used on the server's event loop.
  */
 public final class ReservedConnections {
     private final int limit;
     private final long patienceMillis;
     private final Scheduler scheduler;
-    /** Each with the end of the time that its first request has. */
+    /** The reserved connections, each with the timeout for its first request. */
     private final Map<HttpConnection, Scheduler.Cancellable> open = new HashMap<>();
 
     /**
-     * @param limit connections beyond which these begin, for those who are refused
-     * @param patienceMillis how long the first request may take to come, and one that is the last to be answered
+     * @param limit the regular connection limit, which refusals quote
+     * @param patienceMillis how long the first request may take to arrive, and how long a connection's last request may
+     *     take to be answered
      */
     ReservedConnections(int limit, long patienceMillis, Scheduler scheduler) {
         this.limit = limit;
@@ -43,9 +45,10 @@ public final class ReservedConnections {
     }
 
     /**
-     * To be asked before a request is served.
+     * Checks a request before it is served.
      *
-     * @throws KvorumException OVERLOADED when it came on one of these and is none that they are for
+     * @throws KvorumException OVERLOADED if the request came on a reserved connection, and is neither a node's call nor
+     *     a probe
      */
     public void admit(HttpServerRequest request, Audience audience) {
         Scheduler.Cancellable alarm = open.isEmpty() ? null : open.get(request.connection());
@@ -68,7 +71,10 @@ public final class ReservedConnections {
         }
     }
 
-    /** At once, or when the request under way is answered; one that was sent behind it is not looked at. */
+    /**
+     * Closes a connection at once, or after the request in progress has been answered. A request pipelined behind it is
+     * ignored.
+     */
     private void end(HttpConnection connection) {
         connection.shutdown(patienceMillis, TimeUnit.MILLISECONDS);
     }

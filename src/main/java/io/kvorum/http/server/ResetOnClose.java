@@ -9,8 +9,9 @@ import io.netty.channel.ChannelPromise;
 import io.vertx.core.http.HttpConnection;
 
 /**
- * Makes a connection end with a TCP reset, whoever closes it: also the kernel, for a process that was killed. In HTTP/1.0 a body
- * without a length ends where its connection does, so only a reset tells the reader that it was cut (RFC 9112, section 8).
+ * A handler that makes a connection end with a TCP reset however it is closed, even by the kernel after the process was
+ * killed. In HTTP/1.0 a body without a length ends with its connection, so only a reset tells the client that the body
+ * was truncated (RFC 9112, section 8).
  */
 public final class ResetOnClose extends ChannelOutboundHandlerAdapter {
     private static final int RESET = 0;
@@ -22,7 +23,7 @@ public final class ResetOnClose extends ChannelOutboundHandlerAdapter {
         this.channel = channel;
     }
 
-    /** Holds until {@link #cancel}. To be called on the connection's event loop. */
+    /** Arms the reset until {@link #cancel}. Call it on the connection's event loop. */
     public static ResetOnClose of(HttpConnection connection) {
         ChannelHandlerContext http = VertxNetty.handlerContext(connection);
         ResetOnClose reset = new ResetOnClose(http.channel());
@@ -33,7 +34,7 @@ public final class ResetOnClose extends ChannelOutboundHandlerAdapter {
         return reset;
     }
 
-    /** The kernel has all of the body, so the connection may end as any other does. */
+    /** Restores the orderly close. Call it once the kernel has the whole body. */
     public void cancel() {
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, ORDERLY);
@@ -43,7 +44,7 @@ public final class ResetOnClose extends ChannelOutboundHandlerAdapter {
 
     /** Closes below TLS, whose {@code close_notify} would tell the reader that nothing is missing. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the promise tells whoever closes
+    @SuppressWarnings("FutureReturnValueIgnored") // the promise notifies the caller
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         context.pipeline().firstContext().close(promise);
     }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node's HTTP servers have open and under way, and how much of it there may be. A node makes one for all its servers, for
- * the limits are the node's. Callable from any thread.
+ * The connections, requests and followers of a node's HTTP servers, and the limits on them. All servers share one
+ * instance, because the limits apply to the whole node. Callable from any thread.
  */
 public final class ServerLoad {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLoad.class);
@@ -30,11 +30,11 @@ public final class ServerLoad {
     private volatile Channel listener;
 
     /**
-     * Nothing is open yet. The log tells when the system allows fewer connections than the configuration.
+     * Creates the counters, and logs a message if the system allows fewer connections than are configured.
      *
-     * @param hasTable whether the node keeps its records on disk, which takes descriptors
-     * @param bodyBytes what bodies of clients' requests and large answers may take of the heap at present
-     * @param meters show the counts
+     * @param hasTable whether the node keeps its records on disk, which takes file descriptors
+     * @param bodyBytes supplies the current heap budget for request bodies and large responses
+     * @param meters the registry for the gauges of these counters
      */
     public ServerLoad(
             LimitsConfig config, boolean hasTable, int servers, LongSupplier bodyBytes, MeterRegistry meters) {
@@ -65,7 +65,7 @@ public final class ServerLoad {
                 .register(meters);
     }
 
-    /** How many servers the node has. A limit that each keeps for itself is divided by this. */
+    /** The number of servers on the node. A limit that each server enforces separately is divided by this. */
     public int servers() {
         return servers;
     }
@@ -74,7 +74,7 @@ public final class ServerLoad {
         return limits;
     }
 
-    /** Counts a connection; yields how many there are with it. */
+    /** Counts a new connection, and returns the number now open. */
     int connectionOpened() {
         return connections.incrementAndGet();
     }
@@ -84,8 +84,9 @@ public final class ServerLoad {
     }
 
     /**
-     * Refuses new connections, and leaves the open ones alone, which Vert.x cannot do. This must come before clients are told to
-     * reconnect. The close resets connections that are not accepted yet, and a write on one of them has an unknown outcome.
+     * Stops accepting connections but leaves the open ones alone, which Vert.x cannot do. This must happen before
+     * clients are told to reconnect: closing the socket resets connections that are not accepted yet, and a write on
+     * such a connection has an unknown outcome.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the shutdown of the servers waits for the same close
     public void stopListening() {
@@ -98,12 +99,12 @@ public final class ServerLoad {
         connections.decrementAndGet();
     }
 
-    /** Of the whole node, the event bus included. */
+    /** The follower limit of the whole node, including the event bus. */
     public FollowerLimit followers() {
         return followers;
     }
 
-    /** Those of them that keep a connection. */
+    /** The limit on the followers that hold a connection. */
     public FollowerLimit connectedFollowers() {
         return connectedFollowers;
     }

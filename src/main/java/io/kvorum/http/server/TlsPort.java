@@ -19,17 +19,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Lets a server for plain HTTP take TLS on the same port. Vert.x has only one or the other, and tells of a TLS connection when the
- * handshake is over, which is too late to count or bound it. Made and used on the server's event loop.
+ * TLS support for a cleartext HTTP server, on the same port. Vert.x supports only one or the other on a port, and
+ * reports a TLS connection only after the handshake, which is too late to count or limit it. Created and used on the
+ * server's event loop.
  */
 public final class TlsPort {
     private static final int MAX_HANDSHAKES = 2_048;
-    /** In one turn of the loop. Each leaves it a little to do, and its requests wait for that. */
+    /**
+     * The maximum number of handshake steps in one loop turn. Each step leaves the loop a little work, which delays its
+     * requests.
+     */
     private static final int STEPS = 8;
 
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    /** Why a connection was closed before its first request. */
+    /** The reason why a connection was closed before its first request. */
     enum Refusal {
         FAILED,
         LATE,
@@ -44,8 +48,8 @@ public final class TlsPort {
     private final Map<Refusal, Counter> refusals = new EnumMap<>(Refusal.class);
 
     /**
-     * @param context of the server
-     * @param trail is told the address and the reason of each refusal
+     * @param context the server's context
+     * @param trail receives the address and the reason of each refusal
      */
     public TlsPort(
             Supplier<Credentials> credentials,
@@ -57,7 +61,7 @@ public final class TlsPort {
         this.credentials = credentials;
         this.scheduler = scheduler;
         this.trail = trail;
-        // The other half is for those who are in already.
+        // Handshakes may use half of the connections; the other half is for clients that are already connected.
         int most = Math.max(1, Math.min(MAX_HANDSHAKES, load.limits().open() / 2) / load.servers());
         this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
         this.done = counter(meters, "ok");
@@ -66,7 +70,10 @@ public final class TlsPort {
         }
     }
 
-    /** On one thread at a time. The timer lets the loop look at its sockets before the next step is begun. */
+    /**
+     * Runs a step on a worker thread, one step at a time. The timer lets the loop poll its sockets before the next step
+     * begins.
+     */
     private static Future<?> apart(Context context, Runnable step) {
         return context.executeBlocking(Executors.callable(step))
                 .eventually(() -> context.owner().timer(1, TimeUnit.NANOSECONDS));
@@ -79,7 +86,7 @@ public final class TlsPort {
                 .register(meters);
     }
 
-    /** For a connection of which nothing was read yet. */
+    /** Adds TLS detection to a connection from which nothing has been read yet. */
     public void receive(Channel channel) {
         if (channel.remoteAddress() instanceof InetSocketAddress from) {
             channel.pipeline().addFirst(new Handshake(this, from.getAddress(), credentials, scheduler));
@@ -87,7 +94,7 @@ public final class TlsPort {
     }
 
     Handshakes.Place begin(InetAddress from, Runnable displaced) {
-        // Whoever has one address of IPv6 has the whole network.
+        // IPv6 sources count by network, because a client with one address has the whole network.
         byte[] address = from.getAddress();
         return handshakes.begin(
                 HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES)), displaced);

@@ -11,7 +11,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What is known of a connection whose TLS handshake is done. Used on its event loop. */
+/**
+ * The client certificate state of a connection whose TLS handshake is complete. Used on the connection's event loop.
+ */
 public final class TlsState {
     private static final AttributeKey<TlsState> KEY = AttributeKey.valueOf(TlsState.class.getName());
 
@@ -20,13 +22,13 @@ public final class TlsState {
     private Credentials judgedBy;
     private Certified certified;
 
-    /** @param chain what the caller showed */
+    /** @param chain the certificate chain that the caller presented */
     TlsState(List<X509Certificate> chain, Supplier<Credentials> credentials) {
         this.chain = chain;
         this.credentials = credentials;
     }
 
-    /** Null for a connection without TLS. */
+    /** Returns the state of a connection, or null if it has no TLS. */
     public static TlsState of(HttpConnection connection) {
         Channel channel = VertxNetty.handlerContext(connection).channel();
         return channel.hasAttr(KEY) ? channel.attr(KEY).get() : null;
@@ -36,7 +38,9 @@ public final class TlsState {
         channel.attr(KEY).set(this);
     }
 
-    /** What the caller's certificate says; null without one, and from the moment at which its authority is removed. */
+    /**
+     * The identity in the caller's certificate; null if there is no certificate, or as soon as its CA has been removed.
+     */
     public Certified certified() {
         Credentials inForce = credentials.get();
         if (inForce != judgedBy) {
@@ -46,12 +50,12 @@ public final class TlsState {
         return certified;
     }
 
-    /** Whether the caller's certificate would do for a server at this host. */
+    /** Whether the caller's certificate would be valid for a server at this host. */
     public boolean isCertificateFor(String host) {
         return !chain.isEmpty() && Certificates.isFor(chain.get(0), host);
     }
 
-    /** Whether the caller showed no certificate, and could not have shown one with an Ed25519 key. */
+    /** Whether the caller presented no certificate, and this node would have ignored one with an Ed25519 key. */
     public boolean mayHaveEd25519Certificate() {
         return chain.isEmpty() && credentials.get().overlooksEd25519();
     }

@@ -8,27 +8,37 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives up bodies that clients begin and do not go on with, for each keeps memory and a place among the requests under way from
- * others. A slow one that does come may take its time. It looks at all of them now and then. Used on one event loop.
+ * The timeout for request bodies that clients begin and do not continue, because each holds memory and an admission
+ * slot that others could use. A slow upload that keeps arriving may take its time. All uploads are checked
+ * periodically. Used on one event loop.
  */
 public final class UploadTimeout {
-    /** A phone that changes its cell is silent for some seconds, and so is a line that loses a packet three times. */
+    /**
+     * How long an upload may stall. A phone that changes cells sends nothing for several seconds, as does a link that
+     * loses a packet three times.
+     */
     private static final long PATIENCE_MILLIS = 20_000;
-    /** A tenth of what a phone has where there is hardly a network; a client that wants to keep its place pays for it. */
+    /**
+     * The minimum upload rate: a tenth of what a phone gets with barely any coverage. A client that wants to keep its
+     * slot has to pay for it.
+     */
     private static final long MIN_BYTES_A_SECOND = 1_024;
 
     private static final int LOOKS = 20;
     private static final int LOOKS_UNTIL_LONG = LOOKS / 2;
 
-    /** A body on its way. */
+    /** A request body that is being received. */
     interface Upload {
-        /** Bytes that have come. */
+        /** The number of bytes received so far. */
         int length();
 
-        /** Sets no more memory aside for what has not come: others can use it, and the body may take minutes. */
+        /**
+         * Releases the memory reserved for bytes that have not arrived, because the body may take minutes and other
+         * requests can use it.
+         */
         void takesLong();
 
-        /** Fails the body unless it is complete, and says why and how much of it has come. */
+        /** Fails the body unless it is complete, with the reason and the number of bytes received. */
         void giveUp(FailureCode code, String why);
     }
 
@@ -37,15 +47,19 @@ public final class UploadTimeout {
     private final Scheduler scheduler;
     private final BooleanSupplier stopping;
 
-    /** By their numbers: the first identity hash of an object is a call into the JVM, and each PUT would pay for it. */
+    /**
+     * The uploads, keyed by a serial number. An object's first identity hash is a call into the JVM, which every PUT
+     * would pay for.
+     */
     private final Map<Long, Watched> underWay = new HashMap<>();
 
     private long added;
     private boolean looking;
 
     /**
-     * @param idleMillis when a silent connection is closed: the client is to hear the reason before
-     * @param stopping whether the node waits for its requests to end
+     * @param idleMillis the idle timeout of connections; an upload times out sooner, so that the client learns the
+     *     reason
+     * @param stopping whether the node is stopping, and waiting for its requests to end
      */
     public UploadTimeout(long idleMillis, Scheduler scheduler, BooleanSupplier stopping) {
         this.patienceMillis = Math.min(PATIENCE_MILLIS, idleMillis / 2);
@@ -54,7 +68,7 @@ public final class UploadTimeout {
         this.stopping = stopping;
     }
 
-    /** Watches a body until it is cancelled, which must be done when the body has ended in any way. */
+    /** Monitors an upload. The caller must cancel the result when the body has ended in any way. */
     public Scheduler.Cancellable add(Upload upload) {
         Long number = added++;
         underWay.put(number, new Watched(upload));
@@ -93,7 +107,7 @@ public final class UploadTimeout {
     private final class Watched {
         private final Upload upload;
         private int looks;
-        /** Looks since enough had come. */
+        /** The number of checks since the upload last made enough progress. */
         private int slowLooks;
 
         private int lengthThen;
@@ -102,7 +116,7 @@ public final class UploadTimeout {
             this.upload = upload;
         }
 
-        /** To be asked at each look. */
+        /** Whether the upload has timed out. Call it once for each check. */
         boolean isTooSlow() {
             looks++;
             slowLooks++;
@@ -110,7 +124,7 @@ public final class UploadTimeout {
                 lengthThen = upload.length();
                 slowLooks = 0;
             }
-            // The first look may follow at once.
+            // Allow one extra check, because the first may come immediately.
             return slowLooks > LOOKS;
         }
     }

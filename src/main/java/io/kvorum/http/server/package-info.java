@@ -1,2 +1,2 @@
-/** Sockets and what they cost: connections, bodies, clients that fall silent. Nothing here knows a route. */
+/** Sockets and their costs: connections, request bodies and idle clients. Nothing here knows about routes. */
 package io.kvorum.http.server;

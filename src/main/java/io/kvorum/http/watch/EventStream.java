@@ -14,21 +14,28 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * The events of one watch as the pieces of a body. It pulls more only when the socket has taken all that came before, so a slow
- * reader falls behind in the view and not in memory. Used on one event loop.
+ * The response body of one watch, produced piece by piece from its events. More events are pulled only after the socket
+ * has accepted all earlier ones, so a slow reader falls behind in the watch's view instead of using memory. Used on one
+ * event loop.
  */
 final class EventStream implements UnsentEvents.Reader {
-    /** Each connection has its own copy of the piece that it is sending, and shares all else. */
+    /**
+     * The maximum size of a piece. Each connection has its own copy of the piece that it is sending, and shares
+     * everything else.
+     */
     static final int PIECE_BYTES = 8 * 1024;
 
-    /** How long a reader may take for the last events. One that does not read must not hold up a node that stops. */
+    /**
+     * How long a client may take to read the final events. A client that does not read must not hold up a node that is
+     * stopping.
+     */
     private static final long LAST_EVENTS_MILLIS = 1_000;
 
     private final Exchange exchange;
     private final Watch watch;
     private final UnsentEvents unsent;
     private final Queue<byte[]> events = new ArrayDeque<>();
-    /** Bytes of the first of the events that are sent. */
+    /** The number of bytes of the first queued event that have been sent. */
     private int sent;
 
     private boolean last;

@@ -9,13 +9,19 @@ import io.kvorum.request.WatchJson;
 import java.util.Arrays;
 import java.util.List;
 
-/** The format {@code text/event-stream} of the HTML standard. Keys and values stand in JSON on one line, so none can end an event. */
+/**
+ * The encoder of the HTML standard's {@code text/event-stream} format. Keys and values are written as JSON on one line,
+ * so none can end an event early.
+ */
 public final class ServerSentEvents {
     static final String TYPE = "text/event-stream";
 
     private ServerSentEvents() {}
 
-    /** Sends the headers on their way, and tells an {@code EventSource} after how many milliseconds to reconnect. */
+    /**
+     * The start of a stream, which flushes the headers and tells an {@code EventSource} how many milliseconds to wait
+     * before reconnecting.
+     */
     static byte[] opening() {
         return "retry: 1000\n\n".getBytes(UTF_8);
     }
@@ -30,7 +36,7 @@ public final class ServerSentEvents {
         return whole;
     }
 
-    /** A whole stream that only says {@code stale}. */
+    /** Builds a complete stream whose only event is {@code stale}. */
     public static Answer stale(KvorumException cause) {
         return new Answer(200, TYPE, List.of(opening(), encode(new WatchEvent.Stale(cause))));
     }

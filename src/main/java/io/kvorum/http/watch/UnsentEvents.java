@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The encoded events that streams still have to send. The followers of a prefix are given the same event objects, so each is encoded
- * and kept once. When they take too much memory, the readers that have been slow for longest lose their connections. This memory is
- * apart from that of requests, so that no reader can have a write refused. Used on one event loop.
+ * The buffer of encoded events that streams have yet to send. The followers of a prefix receive the same event objects,
+ * so each event is encoded and stored once. When the events use too much memory, the readers that have been slow for
+ * longest are disconnected. This memory is separate from that of requests, so no reader can cause a write to be
+ * refused. Used on one event loop.
  */
 public final class UnsentEvents {
     /** A reader is slow when it has not taken the events of one pull after this time. */
@@ -21,14 +22,14 @@ public final class UnsentEvents {
     private final LongSupplier limit;
     private final Clock clock;
     private final IdentityHashMap<WatchEvent, Encoded> encoded = new IdentityHashMap<>();
-    /** The oldest first. */
+    /** The events that each reader holds, oldest first. */
     private final Map<Reader, Held> held = new LinkedHashMap<>();
 
     private long bytes;
 
-    /** One stream. */
+    /** A stream that holds events. */
     interface Reader {
-        /** Ends it at once. */
+        /** Closes the stream at once. */
         void disconnect();
     }
 
@@ -43,16 +44,18 @@ public final class UnsentEvents {
         }
     }
 
-    /** @param limit bytes that all events may take together at present; those of one reader alone may take more */
+    /**
+     * @param limit supplies the current limit for all events together, in bytes; a single reader's events may exceed it
+     */
     public UnsentEvents(LongSupplier limit, Clock clock) {
         this.limit = limit;
         this.clock = clock;
     }
 
     /**
-     * Encodes the events, and keeps them until {@link #release}. The reader must hold no others.
+     * Encodes the events, and keeps them until {@link #release}. The reader must hold no other events.
      *
-     * @return null when there is no room for them
+     * @return the encoded events; null if there is not enough memory for them
      */
     List<byte[]> hold(Reader reader, List<WatchEvent> events) {
         long before = bytes;
@@ -87,7 +90,7 @@ public final class UnsentEvents {
         return true;
     }
 
-    /** Harmless for a reader that holds nothing. */
+    /** Releases the events that a reader holds, if any. */
     void release(Reader reader) {
         Held released = held.remove(reader);
         if (released == null) {

@@ -23,7 +23,7 @@ import java.util.Locale;
 public final class WatchRoutes {
     private static final String LAST_EVENT_ID = "Last-Event-ID";
 
-    /** Has nginx pass each event on at once, also where it is set up to buffer. */
+    /** A response header that makes nginx pass each event on at once, even if it is configured to buffer. */
     public static final String BUFFERING = "X-Accel-Buffering";
 
     private static final int UNAVAILABLE = 503;
@@ -40,12 +40,18 @@ public final class WatchRoutes {
         this.scheduler = scheduler;
     }
 
-    /** Follows the prefix when the query asks for that, else does what the other handler does. */
+    /**
+     * Creates a handler that watches a prefix if the query asks for a watch, and otherwise delegates to the other
+     * handler.
+     */
     public ApiHandler ofPrefixOr(ApiHandler other) {
         return exchange -> isWatch(exchange) ? watch(exchange, null) : other.handle(exchange);
     }
 
-    /** The same for the key in the path. */
+    /**
+     * Creates a handler that watches the key in the path if the query asks for a watch, and otherwise delegates to the
+     * other handler.
+     */
     public ApiHandler ofKeyOr(ApiHandler other) {
         return exchange -> isWatch(exchange)
                 ? watch(exchange, RequestKeys.decode(exchange.rawKey(), rules))
@@ -56,7 +62,10 @@ public final class WatchRoutes {
         return exchange.hasFlag(RequestFields.WATCH);
     }
 
-    /** Whether a refusal has to come as a {@code stale} event: an {@code EventSource} never tries again after a status of 503. */
+    /**
+     * Whether a refusal must be sent as a {@code stale} event, because an {@code EventSource} never retries after a
+     * status of 503.
+     */
     public static boolean isToldAsEvent(Exchange exchange, KvorumException refusal) {
         if (refusal.code().status() != UNAVAILABLE || !exchange.method().equals(HttpMethod.GET)) {
             return false;
@@ -68,7 +77,7 @@ public final class WatchRoutes {
     private Future<Answer> watch(Exchange exchange, String key) {
         RequestOptions options = KeyOptions.of(Operation.WATCH).inQuery(exchange, key);
         Accept.of(exchange).require(ServerSentEvents.TYPE);
-        // An EventSource reconnects to the URL that it began with, so the header is the later of the two.
+        // An EventSource reconnects to its original URL, so the header is newer than the position in the query.
         String lastId = exchange.header(LAST_EVENT_ID);
         if (lastId != null && !lastId.isEmpty()) {
             options = options.with(RequestFields.SINCE, lastId);
