@@ -2,7 +2,7 @@ package io.kvorum.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 

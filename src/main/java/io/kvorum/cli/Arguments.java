@@ -2,7 +2,7 @@ package io.kvorum.cli;
 
 import io.kvorum.cli.command.CliException;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

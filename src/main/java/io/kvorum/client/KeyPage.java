@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

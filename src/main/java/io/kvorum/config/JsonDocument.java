@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

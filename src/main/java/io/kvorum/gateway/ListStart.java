@@ -1,6 +1,6 @@
 package io.kvorum.gateway;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.ListEntry;
 import java.util.List;
 

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.json.fast.ByteScan;
+import io.kvorum.json.fast.FastDocument;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;

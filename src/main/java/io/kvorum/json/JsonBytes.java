@@ -2,10 +2,12 @@ package io.kvorum.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.kvorum.json.fast.ByteScan;
+import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Writes a JSON object to memory. Clients' values go through {@code version.FastJson} instead, which need not decode them. */
+/** Writes a JSON object to memory. Clients' values go through {@code json.fast.FastJson} instead, which need not decode them. */
 public final class JsonBytes {
     private static final JsonFactory JSON = new JsonFactory();
 

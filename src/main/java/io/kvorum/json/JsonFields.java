@@ -1,5 +1,6 @@
 package io.kvorum.json;
 
+import io.kvorum.json.fast.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.kvorum.json;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.json.fast.ByteScan;
 import java.util.Arrays;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 /**
- * JSON and its bytes, whatever they tell of: flat objects that others send, read strictly ({@link
- * io.kvorum.json.JsonShape}), objects written to memory, strict UTF-8, and the checksum that closes a line.
+ * JSON without domain types: strict reading of the flat objects that clients and nodes send ({@link io.kvorum.json.JsonShape}), splitting
+ * arrays and lines into items, and writing objects to memory. The hand-written code that works on bytes is in {@code fast}.
  *
  * <p>Package rule: pure; imports {@code failure} only, and Jackson's streaming API.
  */

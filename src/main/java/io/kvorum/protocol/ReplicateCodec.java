@@ -2,7 +2,7 @@ package io.kvorum.protocol;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.ByteScan;
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.VertxNetty;
 import io.kvorum.version.MalformedRecordException;

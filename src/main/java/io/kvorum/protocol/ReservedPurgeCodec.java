@@ -2,11 +2,11 @@ package io.kvorum.protocol;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.ByteScan;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.buffer.Buffer;

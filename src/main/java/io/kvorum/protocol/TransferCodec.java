@@ -8,7 +8,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.KeyRanges;

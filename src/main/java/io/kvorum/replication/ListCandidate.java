@@ -1,6 +1,6 @@
 package io.kvorum.replication;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.ListTally.Merged;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.KeyPage;

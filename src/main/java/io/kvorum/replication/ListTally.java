@@ -1,6 +1,6 @@
 package io.kvorum.replication;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.ring.Coverage;
 import io.kvorum.ring.KeyRanges;

@@ -1,16 +1,18 @@
 package io.kvorum.request;
 
+import static io.kvorum.json.fast.FastJson.ascii;
+
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
-import io.kvorum.version.FastJson;
+import io.kvorum.version.FastLineWriter;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -301,14 +303,14 @@ public final class AnswerJson {
 
     private static void putClock(FastJson json, VectorClock clock) {
         json.put(CLOCK);
-        json.putClock(clock);
+        FastLineWriter.putClock(json, clock);
         json.put('}');
     }
 
     /** The member {@code timestamp}, behind others. */
     static void putTimestamp(FastJson json, HybridTimestamp timestamp) {
         json.put(TIMESTAMP);
-        json.put(timestamp);
+        FastLineWriter.putTimestamp(json, timestamp);
         json.put('"');
     }
 
@@ -363,9 +365,5 @@ public final class AnswerJson {
         json.put(before);
         json.putText(text);
         json.put('"');
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 }

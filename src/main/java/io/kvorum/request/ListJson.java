@@ -2,7 +2,7 @@ package io.kvorum.request;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.json.JsonBytes;
-import io.kvorum.version.FastJson;
+import io.kvorum.json.fast.FastJson;
 import java.io.IOException;
 
 /**
@@ -107,7 +107,9 @@ public final class ListJson {
     }
 
     private static int room(ListEntry entry) {
-        return ENVELOPE + entry.key().length() + (entry.versioned() == null ? 0 : FastJson.room(entry.valueBytes()));
+        return ENVELOPE
+                + entry.key().length()
+                + (entry.versioned() == null ? 0 : FastJson.capacityFor(entry.valueBytes()));
     }
 
     /** The entry's object without its last brace. */

@@ -4,7 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
 import io.kvorum.json.JsonFields;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.DurationText;

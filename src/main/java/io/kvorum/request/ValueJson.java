@@ -1,6 +1,6 @@
 package io.kvorum.request;
 
-import io.kvorum.version.FastJson;
+import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 
@@ -14,7 +14,7 @@ public final class ValueJson {
 
     /** Bytes that the value is likely to take; 0 for null. */
     public static int room(Value value) {
-        return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.room(value.bytes().length);
+        return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.capacityFor(value.bytes().length);
     }
 
     /** In an answer, all that is valid UTF-8 is text. */

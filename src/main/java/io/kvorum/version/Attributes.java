@@ -1,6 +1,6 @@
 package io.kvorum.version;
 
-import io.kvorum.json.ByteScan;
+import io.kvorum.json.fast.ByteScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.kvorum.version;
 
-import io.kvorum.json.Checksum;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Checksum;
+import io.kvorum.json.fast.Utf8;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,10 @@
 package io.kvorum.version;
 
-import io.kvorum.json.ByteScan;
-import io.kvorum.json.Checksum;
-import io.kvorum.json.TextReader;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.ByteScan;
+import io.kvorum.json.fast.Checksum;
+import io.kvorum.json.fast.FastJson;
+import io.kvorum.json.fast.FastReader;
+import io.kvorum.json.fast.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,18 +18,10 @@ import java.util.List;
  * <p>A line with one sibling, as most are, can be looked at where it lies: a store that is read back consists of millions. Only a key,
  * value or type that is not plain ASCII gets an array of its own. One instance reads one line after another; used by one thread.
  */
-public final class FastLine {
-    private static final int LONGEST_NUMBER = 18;
-    private static final int LOGICAL_DIGITS = 5;
+public final class FastLine extends FastReader {
     private static final int FEW = 2;
 
-    private byte[] line;
     private int from;
-    private int to;
-    private int at;
-
-    /** Null until a text is not plain ASCII. */
-    private TextReader texts;
 
     private boolean skipsValues;
 
@@ -90,15 +83,6 @@ public final class FastLine {
         private int attributesTo;
     }
 
-    /** The line is another, or not in order. Thrown and caught here, and too common to walk the stack for. */
-    private static final class NotFast extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private NotFast() {
-            super("the record is not in the canonical format", null, false, false);
-        }
-    }
-
     /**
      * The record, when the line is the one encoding of a record.
      *
@@ -106,10 +90,10 @@ public final class FastLine {
      * @return null when it is anything else
      */
     static Record recordOrNull(byte[] line) {
-        FastLine plain = new FastLine();
+        FastLine reader = new FastLine();
         try {
-            plain.parse(line, 0, line.length);
-            return plain.toRecord(line);
+            reader.parse(line, 0, line.length);
+            return reader.toRecord(line);
         } catch (NotFast | IllegalArgumentException e) {
             return null;
         }
@@ -122,7 +106,6 @@ public final class FastLine {
      * @return whether it was read and has exactly one sibling; else it may be good or bad, and none of the parts counts
      */
     public boolean read(byte[] bytes, int offset, int end) {
-        // Checked first: what follows stops where the checksum stands, and need not watch for the end of the bytes.
         if (!Checksum.matches(bytes, offset, end - offset)) {
             return false;
         }
@@ -157,60 +140,54 @@ public final class FastLine {
             if (stop == start || counters[i] < 1) {
                 return false;
             }
-            if (i > 0 && Arrays.compare(line, actors[2 * i - 2], actors[2 * i - 1], line, start, stop) >= 0) {
+            if (i > 0 && Arrays.compare(json, actors[2 * i - 2], actors[2 * i - 1], json, start, stop) >= 0) {
                 return false;
             }
             covered |= counters[i] >= sibling.counter
-                    && Arrays.equals(line, start, stop, line, sibling.actorFrom, sibling.actorTo);
+                    && Arrays.equals(json, start, stop, json, sibling.actorFrom, sibling.actorTo);
         }
         return covered && sibling.counter >= 1;
     }
 
-    private void parse(byte[] bytes, int offset, int end) throws NotFast {
-        line = bytes;
+    private void parse(byte[] bytes, int offset, int end) {
+        begin(bytes, offset, end);
         from = offset;
-        to = end;
-        at = offset;
         require(end - offset > Checksum.SUFFIX_LENGTH);
-        take(FastLineWriter.KEY);
+        require(took(FastLineWriter.KEY));
         name(key);
-        take(FastLineWriter.SIBLINGS);
+        require(took(FastLineWriter.SIBLINGS));
         siblingCount = 0;
-        if (line[at] != ']') {
-            sibling();
-            while (line[at] == ',') {
-                at++;
+        if (!isNext(']')) {
+            do {
                 sibling();
-            }
+            } while (took(','));
         }
-        take(FastLineWriter.CONTEXT);
+        require(took(FastLineWriter.CONTEXT));
         contextSize = 0;
-        if (line[at] != '}') {
-            entry();
-            while (line[at] == ',') {
-                at++;
+        if (!isNext('}')) {
+            do {
                 entry();
-            }
+            } while (took(','));
         }
-        take('}');
+        require(took('}'));
         attributesFrom = at;
         skipAttributes();
         require(at == keyAttributesTo());
     }
 
-    private void sibling() throws NotFast {
+    private void sibling() {
         if (siblingCount == siblings.length) {
             siblings = Arrays.copyOf(siblings, 2 * siblingCount);
             Arrays.setAll(siblings, i -> siblings[i] == null ? new Part() : siblings[i]);
         }
         Part part = siblings[siblingCount++];
-        take(FastLineWriter.DOT);
+        require(took(FastLineWriter.DOT));
         part.actorFrom = at;
-        skipPlain();
+        skipAscii();
         part.actorTo = at;
-        take(FastLineWriter.COUNTER);
+        require(took(FastLineWriter.COUNTER));
         part.counter = number();
-        take(FastLineWriter.TIMESTAMP);
+        require(took(FastLineWriter.TIMESTAMP));
         part.timestamp = parsedTimestamp();
         part.value.bytes = null;
         part.type.bytes = null;
@@ -219,152 +196,92 @@ public final class FastLine {
             if (took(FastLineWriter.TYPE)) {
                 name(part.type);
             }
-            take('"');
+            require(took('"'));
         }
         part.attributesFrom = at;
         skipAttributes();
         part.attributesTo = at;
-        take('}');
+        require(took('}'));
     }
 
-    private void value(Span value) throws NotFast {
+    private void value(Span value) {
         if (skipsValues) {
             require(took(FastLineWriter.VALUE) || took(FastLineWriter.BASE64));
-            at = ByteScan.closingQuote(line, at, to);
-            require(at < to);
-        } else if (!took(FastLineWriter.VALUE)) {
-            take(FastLineWriter.BASE64);
-            decoded(value, texts().base64OrNull(line, at, to));
-            require(texts.wasCanonical() && !Utf8.isValid(value.bytes));
-        } else if (!tookPlain(value)) {
-            decoded(value, texts().textOrNull(line, at, to));
-            require(texts.wasCanonical());
+            at = ByteScan.closingQuote(json, at, to);
+        } else if (took(FastLineWriter.VALUE)) {
+            require(readText(value) || wasCanonical());
+        } else {
+            require(took(FastLineWriter.BASE64));
+            byte[] decoded = base64();
+            value.set(decoded, 0, decoded.length);
+            require(wasCanonical() && !Utf8.isValid(decoded));
         }
     }
 
-    /** A key or a type. These are spelt as {@link FastJson#putText(String)} does, and short enough to be spelt again. */
-    private void name(Span name) throws NotFast {
-        if (tookPlain(name)) {
-            return;
-        }
+    /** Reads a key or a content type. Both are short, so their spelling is checked by encoding them again. */
+    private void name(Span name) {
         int start = at;
-        decoded(name, texts().textOrNull(line, at, to));
-        FastJson spelt = new FastJson(at - start);
-        spelt.putText(name.text());
-        require(Arrays.equals(line, start, at, spelt.bytes(), 0, spelt.length()));
-    }
-
-    private boolean tookPlain(Span text) {
-        int end = ByteScan.plainEnd(line, at, to);
-        boolean isPlain = end < to && line[end] == '"';
-        if (isPlain) {
-            text.set(line, at, end);
-            at = end;
+        if (!readText(name)) {
+            FastJson spelled = new FastJson(at - start);
+            spelled.putText(name.text());
+            require(Arrays.equals(json, start, at, spelled.bytes(), 0, spelled.length()));
         }
-        return isPlain;
     }
 
-    private TextReader texts() {
-        if (texts == null) {
-            texts = new TextReader();
+    /** Reads a string up to its closing quote, and returns whether it is simple ASCII, which needs no decoding. */
+    private boolean readText(Span text) {
+        int start = at;
+        if (skipAscii()) {
+            text.set(json, start, at);
+            return true;
         }
-        return texts;
+        byte[] decoded = required(decodedOrNull(start));
+        text.set(decoded, 0, decoded.length);
+        return false;
     }
 
-    private void decoded(Span span, byte[] bytesOrNull) throws NotFast {
-        require(bytesOrNull != null);
-        span.set(bytesOrNull, 0, bytesOrNull.length);
-        at = texts.end();
-    }
-
-    private void entry() throws NotFast {
+    private void entry() {
         if (contextSize == counters.length) {
             counters = Arrays.copyOf(counters, 2 * contextSize);
             actors = Arrays.copyOf(actors, 4 * contextSize);
         }
-        take('"');
+        require(took('"'));
         actors[2 * contextSize] = at;
-        skipPlain();
+        skipAscii();
         actors[2 * contextSize + 1] = at;
-        take(FastJson.ENTRY);
+        require(took(FastLineWriter.ENTRY));
         counters[contextSize++] = number();
     }
 
-    private long parsedTimestamp() throws NotFast {
+    private long parsedTimestamp() {
         long millis = number();
-        take('.');
+        require(took('.'));
         int logical = 0;
-        for (int i = 0; i < LOGICAL_DIGITS; i++) {
-            require(isDigit(line[at]));
-            logical = 10 * logical + line[at++] - '0';
+        for (int i = 0; i < FastLineWriter.LOGICAL_DIGITS; i++) {
+            require(at < to && json[at] >= '0' && json[at] <= '9');
+            logical = 10 * logical + json[at++] - '0';
         }
         require(HybridTimestamp.isValid(millis, logical));
         return HybridTimestamp.pack(millis, logical);
     }
 
-    /** Digits without a superfluous zero. */
-    private long number() throws NotFast {
-        int start = at;
-        long number = 0;
-        while (isDigit(line[at])) {
-            number = 10 * number + line[at++] - '0';
-            require(at - start <= LONGEST_NUMBER);
-        }
-        require(at > start && (line[start] != '0' || at == start + 1));
-        return number;
-    }
-
-    private static boolean isDigit(byte b) {
-        return b >= '0' && b <= '9';
-    }
-
-    /** On to what ends a text. */
-    private void skipPlain() throws NotFast {
-        at = ByteScan.plainEnd(line, at, to);
-        require(at < to);
-    }
-
-    private void skipAttributes() throws NotFast {
-        if (line[at] == ',') {
-            at = Attributes.end(line, at, keyAttributesTo());
+    private void skipAttributes() {
+        if (isNext(',')) {
+            at = Attributes.end(json, at, keyAttributesTo());
             require(at > 0);
-        }
-    }
-
-    private void take(char expected) throws NotFast {
-        require(line[at] == expected);
-        at++;
-        require(at < to);
-    }
-
-    private void take(byte[] expected) throws NotFast {
-        require(took(expected));
-    }
-
-    /** After it there is always another byte of the line. */
-    private boolean took(byte[] expected) {
-        int end = at + expected.length;
-        boolean there = end < to && ByteScan.hasAt(line, at, expected);
-        at = there ? end : at;
-        return there;
-    }
-
-    private static void require(boolean asExpected) throws NotFast {
-        if (!asExpected) {
-            throw new NotFast();
         }
     }
 
     /** The record of the line that was read last. */
     public Record toRecord() {
         try {
-            return toRecord(Arrays.copyOfRange(line, from, to));
+            return toRecord(Arrays.copyOfRange(json, from, to));
         } catch (NotFast e) {
             throw new IllegalStateException("A stored record passed validation but could not be decoded", e);
         }
     }
 
-    private Record toRecord(byte[] kept) throws NotFast {
+    private Record toRecord(byte[] kept) {
         List<Sibling> made = new ArrayList<>(siblingCount);
         for (int i = 0; i < siblingCount; i++) {
             made.add(sibling(siblings[i]));
@@ -372,10 +289,10 @@ public final class FastLine {
         }
         String[] names = new String[contextSize];
         for (int i = 0; i < contextSize; i++) {
-            names[i] = text(actors[2 * i], actors[2 * i + 1]);
+            names[i] = asciiText(actors[2 * i], actors[2 * i + 1]);
         }
         VectorClock context = VectorClock.ofSorted(names, Arrays.copyOf(counters, contextSize));
-        Attributes attributes = Attributes.ofFields(line, attributesFrom, keyAttributesTo());
+        Attributes attributes = Attributes.ofFields(json, attributesFrom, keyAttributesTo());
         return new Record(key.text(), Versioned.of(context, made, attributes), kept);
     }
 
@@ -384,23 +301,19 @@ public final class FastLine {
                 ? null
                 : new Value(own(part.value), part.type.bytes == null ? null : part.type.text());
         return new Sibling(
-                new Dot(text(part.actorFrom, part.actorTo), part.counter),
+                new Dot(asciiText(part.actorFrom, part.actorTo), part.counter),
                 new HybridTimestamp(part.timestamp),
                 value,
-                Attributes.ofFields(line, part.attributesFrom, part.attributesTo));
+                Attributes.ofFields(json, part.attributesFrom, part.attributesTo));
     }
 
     private byte[] own(Span span) {
-        return span.bytes == line ? Arrays.copyOfRange(line, span.from, span.to) : span.bytes;
-    }
-
-    private String text(int start, int end) {
-        return new String(line, start, end - start, StandardCharsets.ISO_8859_1);
+        return span.bytes == json ? Arrays.copyOfRange(json, span.from, span.to) : span.bytes;
     }
 
     /** What the line lies in; the positions below count from its beginning. */
     public byte[] bytes() {
-        return line;
+        return json;
     }
 
     /** Length of the line, without a newline. */
@@ -489,7 +402,7 @@ public final class FastLine {
     /** The counter of an actor in the context, 0 when it is not there. */
     public long counterOf(byte[] actor) {
         for (int i = 0; i < contextSize; i++) {
-            if (Arrays.equals(line, actors[2 * i], actors[2 * i + 1], actor, 0, actor.length)) {
+            if (Arrays.equals(json, actors[2 * i], actors[2 * i + 1], actor, 0, actor.length)) {
                 return counters[i];
             }
         }

@@ -1,5 +1,6 @@
 package io.kvorum.version;
 
+import io.kvorum.json.fast.FastJson;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,7 +42,7 @@ public final class FastLineBuffer {
         json.put(FastLineWriter.COUNTER);
         json.put(counter);
         json.put(FastLineWriter.TIMESTAMP);
-        json.put(timestamp);
+        FastLineWriter.putTimestamp(json, timestamp);
     }
 
     /** The sibling is a tombstone. */
@@ -79,7 +80,7 @@ public final class FastLineBuffer {
         json.putComma();
         json.put('"');
         json.putAsString(actor, 0, actor.length);
-        json.put(FastJson.ENTRY);
+        json.put(FastLineWriter.ENTRY);
         json.put(counter);
     }
 

@@ -1,9 +1,11 @@
 package io.kvorum.version;
 
-import java.nio.charset.StandardCharsets;
+import static io.kvorum.json.fast.FastJson.ascii;
+
+import io.kvorum.json.fast.FastJson;
 
 /** Writes the line of a record, see {@link RecordCodec}, in a fraction of the time that a JSON generator takes. */
-final class FastLineWriter {
+public final class FastLineWriter {
     static final byte[] KEY = ascii(RecordFields.BEGINNING + '"');
     static final byte[] SIBLINGS = ascii("\"," + field(RecordFields.SIBLINGS) + '[');
     static final byte[] DOT = ascii('{' + field(RecordFields.DOT) + "[\"");
@@ -14,21 +16,15 @@ final class FastLineWriter {
     static final byte[] BASE64 = ascii("\"," + field(RecordFields.BASE64) + '"');
     static final byte[] TYPE = ascii("\"," + field(RecordFields.TYPE) + '"');
     static final byte[] CONTEXT = ascii("]," + field(RecordFields.CONTEXT) + '{');
+    static final byte[] ENTRY = ascii("\":");
+    static final int LOGICAL_DIGITS = 5;
 
     private static final int FIXED = 128;
 
-    private final FastJson json;
-
-    private FastLineWriter(int expectedLength) {
-        json = new FastJson(expectedLength);
-    }
+    private FastLineWriter() {}
 
     private static String field(String name) {
         return '"' + name + "\":";
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The whole line, checksum included. */
@@ -36,36 +32,32 @@ final class FastLineWriter {
         long expected = FIXED + (long) key.length();
         for (Sibling sibling : versioned.siblings()) {
             expected += FIXED
-                    + (sibling.isTombstone() ? 0 : FastJson.room(sibling.value().bytes().length));
+                    + (sibling.isTombstone()
+                            ? 0
+                            : FastJson.capacityFor(sibling.value().bytes().length));
         }
-        FastLineWriter writer = new FastLineWriter((int) Math.min(expected, Integer.MAX_VALUE / 2));
-        writer.write(key, versioned);
-        return writer.json.sealed();
-    }
-
-    private void write(String key, Versioned versioned) {
+        FastJson json = new FastJson((int) Math.min(expected, Integer.MAX_VALUE / 2));
         json.put(KEY);
         json.putText(key);
         json.put(SIBLINGS);
         for (int i = 0; i < versioned.siblings().size(); i++) {
-            if (i > 0) {
-                json.put(',');
-            }
-            write(versioned.siblings().get(i));
+            json.putComma();
+            putSibling(json, versioned.siblings().get(i));
         }
         json.put(CONTEXT);
-        json.putClock(versioned.context());
+        putClock(json, versioned.context());
         json.put('}');
         json.put(versioned.attributes().fields());
+        return json.sealed();
     }
 
-    private void write(Sibling sibling) {
+    private static void putSibling(FastJson json, Sibling sibling) {
         json.put(DOT);
         json.putText(sibling.dot().actor());
         json.put(COUNTER);
         json.put(sibling.dot().counter());
         json.put(TIMESTAMP);
-        json.put(sibling.timestamp());
+        putTimestamp(json, sibling.timestamp());
         if (sibling.isTombstone()) {
             json.put(TOMBSTONE);
         } else {
@@ -80,5 +72,20 @@ final class FastLineWriter {
         }
         json.put(sibling.attributes().fields());
         json.put('}');
+    }
+
+    /** Appends the text of {@link HybridTimestamp#toString}, without quotes. */
+    public static void putTimestamp(FastJson json, HybridTimestamp timestamp) {
+        json.put(timestamp.millis());
+        json.put('.');
+        json.putDigits(timestamp.logical(), LOGICAL_DIGITS);
+    }
+
+    /** Appends the entries of a vector clock, {@code "actor":counter}, after the opening brace of an object. */
+    public static void putClock(FastJson json, VectorClock clock) {
+        for (int i = 0; i < clock.size(); i++) {
+            json.putName(clock.actor(i));
+            json.put(clock.counter(i));
+        }
     }
 }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.kvorum.json.Checksum;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Checksum;
+import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.util.TreeMap;
 

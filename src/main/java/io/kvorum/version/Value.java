@@ -3,7 +3,7 @@ package io.kvorum.version;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.kvorum.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.version.MalformedRecordException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

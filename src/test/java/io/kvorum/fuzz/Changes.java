@@ -1,7 +1,7 @@
 package io.kvorum.fuzz;
 
 import io.kvorum.fuzz.Input.Origin;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import java.util.Arrays;
 import java.util.List;
 

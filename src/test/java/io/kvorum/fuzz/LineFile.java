@@ -2,7 +2,7 @@ package io.kvorum.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.kvorum.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.fuzz.Input.Origin;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.version.JacksonLines;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.RandomRecords;

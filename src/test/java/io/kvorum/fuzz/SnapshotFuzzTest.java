@@ -2,7 +2,7 @@ package io.kvorum.fuzz;
 
 import io.kvorum.fuzz.LineFile.Damaged;
 import io.kvorum.fuzz.LineFile.Done;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageParsers;
 import io.kvorum.storage.StorageParsers.Scan;

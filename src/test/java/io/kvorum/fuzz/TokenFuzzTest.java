@@ -3,7 +3,7 @@ package io.kvorum.fuzz;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvorum.fuzz.Input.Origin;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.RandomRecords;

@@ -6,7 +6,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.fuzz.Input.Origin;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.testing.Topologies;
 import io.kvorum.version.MalformedRecordException;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.kvorum.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.ListEntry;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.SlowDirectory;

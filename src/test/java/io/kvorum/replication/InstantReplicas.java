@@ -2,7 +2,7 @@ package io.kvorum.replication;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteAnswer;

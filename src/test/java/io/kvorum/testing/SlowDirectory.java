@@ -1,6 +1,6 @@
 package io.kvorum.testing;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.util.Collection;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.kvorum.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;

@@ -3,7 +3,7 @@ package io.kvorum.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import org.junit.jupiter.api.Test;
 
 class ValueTest {

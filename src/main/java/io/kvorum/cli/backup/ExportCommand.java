@@ -14,7 +14,7 @@ import io.kvorum.cli.transfer.LineSink;
 import io.kvorum.cli.transfer.ReplacingSink;
 import io.kvorum.cli.transfer.ResumePoint;
 import io.kvorum.cli.transfer.Sink;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.runtime.OwnerOnly;
 import io.vertx.core.Future;
 import java.io.BufferedOutputStream;

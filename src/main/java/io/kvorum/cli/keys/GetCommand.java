@@ -10,7 +10,7 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

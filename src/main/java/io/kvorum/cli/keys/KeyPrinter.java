@@ -5,7 +5,7 @@ import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.SiblingView;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Value;
 import io.vertx.core.json.Json;

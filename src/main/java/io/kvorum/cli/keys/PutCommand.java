@@ -11,7 +11,7 @@ import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.Value;
 import java.io.IOException;
 import java.io.InputStream;

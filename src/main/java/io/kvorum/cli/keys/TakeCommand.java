@@ -9,7 +9,7 @@ import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.GetResult;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package io.kvorum.cli.terminal;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.kvorum.cli.transfer;
 
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

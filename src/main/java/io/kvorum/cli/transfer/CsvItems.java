@@ -10,7 +10,7 @@ import de.siegmar.fastcsv.reader.FieldModifier;
 import io.kvorum.cli.transfer.CsvOptions.Column;
 import io.kvorum.cli.transfer.CsvOptions.Spaces;
 import io.kvorum.cli.transfer.RawJson.NotReadable;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.text.ListFormat;
 import java.io.IOException;
 import java.io.InputStream;

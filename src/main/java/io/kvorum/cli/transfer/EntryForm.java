@@ -2,7 +2,7 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.ExpiryText;
 import java.util.ArrayList;
 import java.util.Base64;

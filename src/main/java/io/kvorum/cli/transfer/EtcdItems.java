@@ -1,7 +1,7 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;

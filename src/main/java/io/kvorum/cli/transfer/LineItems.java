@@ -1,6 +1,6 @@
 package io.kvorum.cli.transfer;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,11 +1,11 @@
 package io.kvorum.cli.transfer;
 
+import io.kvorum.json.fast.FastJson;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.ValueJson;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.ExpiryText;
-import io.kvorum.version.FastJson;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;

@@ -1,5 +1,7 @@
 package io.kvorum.client.http;
 
+import static io.kvorum.json.fast.FastJson.ascii;
+
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KeyEntry;
@@ -10,12 +12,9 @@ import io.kvorum.client.SiblingView;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Conditions;
 import io.kvorum.client.protocol.LazyAnswer;
-import io.kvorum.json.ByteScan;
-import io.kvorum.json.FastDocument;
-import io.kvorum.json.TextReader;
+import io.kvorum.json.fast.FastReader;
 import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +29,7 @@ import java.util.function.Supplier;
  * Reads the usual answer to a get, a put or a list, and the usual event, without a JSON parser: one value for a key, and the members in a node's order. A
  * parser with its maps took a quarter of a batching client's time. Anything else, good or bad, is left to {@link Answers}.
  */
-public final class FastAnswers {
+public final class FastAnswers extends FastReader {
     private static final byte[] KEY = ascii("{\"key\":");
     private static final byte[] VALUE = ascii(",\"value\":");
     private static final byte[] BASE64 = ascii(",\"valueBase64\":");
@@ -47,18 +46,11 @@ public final class FastAnswers {
     private static final byte[] NEXT = ascii(",\"next\":");
     private static final byte[] INCOMPLETE = ascii(",\"incomplete\":true");
 
-    /** Any number of so many digits fits into a {@code long}. */
-    private static final int MAX_DIGITS = 18;
-
     /** The member {@code replicas} by its JSON, of which a cluster has few variants. */
     private static final Map<String, Replicas> KNOWN_REPLICAS = new ConcurrentHashMap<>();
 
     private static final int MAX_KNOWN = 256;
     private static final int LONGEST_KNOWN = 1_024;
-
-    private final byte[] json;
-    private final TextReader texts = new TextReader();
-    private int at;
 
     private Value value;
     private String contentType;
@@ -70,36 +62,36 @@ public final class FastAnswers {
     private Replicas replicas;
 
     private FastAnswers(byte[] json) {
-        this.json = json;
+        begin(json, 0, json.length);
     }
 
     /** Null unless it is a plain answer about this key. */
     public static GetResult getOrNull(String key, HttpCall.Answer answer) {
-        FastAnswers plain = new FastAnswers(answer.body().getBytes());
-        return plain.read(key) && plain.value != null
+        FastAnswers reader = new FastAnswers(answer.body().getBytes());
+        return reader.read(key) && reader.value != null
                 ? new GetResult(
                         key,
-                        plain.siblings(),
-                        plain.clock,
-                        plain.timestamp,
-                        plain.context,
-                        plain.replicas,
-                        plain.whole(answer))
+                        reader.siblings(),
+                        reader.clock,
+                        reader.timestamp,
+                        reader.context,
+                        reader.replicas,
+                        reader.whole(answer))
                 : null;
     }
 
     /** Null unless it is a plain answer about this key. */
     public static PutResult putOrNull(String key, HttpCall.Answer answer) {
-        FastAnswers plain = new FastAnswers(answer.body().getBytes());
-        return plain.read(key)
+        FastAnswers reader = new FastAnswers(answer.body().getBytes());
+        return reader.read(key)
                 ? new PutResult(
                         key,
-                        plain.clock,
-                        plain.timestamp,
-                        plain.context,
-                        plain.replicas,
-                        plain.siblings(),
-                        plain.whole(answer))
+                        reader.clock,
+                        reader.timestamp,
+                        reader.context,
+                        reader.replicas,
+                        reader.siblings(),
+                        reader.whole(answer))
                 : null;
     }
 
@@ -107,28 +99,28 @@ public final class FastAnswers {
     public static KeyPage pageOrNull(HttpCall.Answer answer) {
         try {
             return new FastAnswers(answer.body().getBytes()).page(answer.partial());
-        } catch (RuntimeException notPlain) {
+        } catch (RuntimeException notFast) {
             return null;
         }
     }
 
     /** Null unless it is the plain data of an event {@code put}. */
     public static KeyEntry entryOrNull(byte[] json) {
-        FastAnswers plain = new FastAnswers(json);
+        FastAnswers reader = new FastAnswers(json);
         try {
-            KeyEntry entry = plain.entry();
-            return plain.at == json.length ? entry : null;
-        } catch (RuntimeException notPlain) {
+            KeyEntry entry = reader.entry();
+            return reader.at == json.length ? entry : null;
+        } catch (RuntimeException notFast) {
             return null;
         }
     }
 
     private KeyPage page(boolean partial) {
-        require(take(KEYS));
+        require(took(KEYS));
         List<KeyEntry> entries = items(this::entry);
-        List<String> prefixes = take(PREFIXES) ? items(this::text) : List.of();
-        String next = take(NEXT) ? text() : null;
-        boolean incomplete = take(INCOMPLETE);
+        List<String> prefixes = took(PREFIXES) ? items(this::string) : List.of();
+        String next = took(NEXT) ? string() : null;
+        boolean incomplete = took(INCOMPLETE);
         require(at == lastBrace());
         return new KeyPage(entries, next, partial, prefixes, incomplete);
     }
@@ -136,8 +128,8 @@ public final class FastAnswers {
     /** The items of an array whose opening bracket was taken. */
     private <T> List<T> items(Supplier<T> item) {
         List<T> items = new ArrayList<>();
-        while (!take(']')) {
-            require(items.isEmpty() || take(','));
+        while (!took(']')) {
+            require(items.isEmpty() || took(','));
             items.add(item.get());
         }
         return items;
@@ -145,13 +137,13 @@ public final class FastAnswers {
 
     private KeyEntry entry() {
         int from = at;
-        String key = text(KEY);
-        timestamp = text(TIMESTAMP);
-        require(take(BYTES));
+        String key = member(KEY);
+        timestamp = member(TIMESTAMP);
+        require(took(BYTES));
         long bytes = number();
         readValue();
-        etag = take(ETAG) ? text() : null;
-        require(take('}'));
+        etag = took(ETAG) ? string() : null;
+        require(took('}'));
         // A copy, so that an entry which is kept does not keep its whole page.
         byte[] spelt = Arrays.copyOfRange(json, from, at);
         LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", spelt), etag, expires);
@@ -170,18 +162,18 @@ public final class FastAnswers {
 
     private boolean read(String key) {
         try {
-            if (!key.equals(text(KEY))) {
+            if (!key.equals(member(KEY))) {
                 return false;
             }
             readValue();
             clock = clock();
-            require(take('}'));
-            timestamp = text(TIMESTAMP);
-            context = text(CONTEXT);
-            etag = take(ETAG) ? text() : null;
+            require(took('}'));
+            timestamp = member(TIMESTAMP);
+            context = member(CONTEXT);
+            etag = took(ETAG) ? string() : null;
             replicas = replicas();
             return true;
-        } catch (RuntimeException notPlain) {
+        } catch (RuntimeException notFast) {
             return false;
         }
     }
@@ -190,65 +182,44 @@ public final class FastAnswers {
     private void readValue() {
         byte[] bytes = null;
         boolean isJson = false;
-        if (take(VALUE)) {
-            isJson = json[at] != '"';
-            bytes = isJson ? document() : utf8();
-        } else if (take(BASE64)) {
-            require(take('"'));
-            bytes = passed(texts.base64OrNull(json, at, json.length));
+        if (took(VALUE)) {
+            isJson = !isNext('"');
+            bytes = required(isJson ? documentOrNull() : utf8OrNull());
+        } else if (took(BASE64)) {
+            require(took('"'));
+            bytes = base64();
+            at++;
         }
-        contentType = take(CONTENT_TYPE) ? text() : null;
+        contentType = took(CONTENT_TYPE) ? string() : null;
         value = bytes == null ? null : new Value(bytes, isJson ? null : contentType, isJson);
-        expires = take(EXPIRES) ? text() : null;
-    }
-
-    private byte[] document() {
-        int from = at;
-        at = FastDocument.end(json, from);
-        require(at != FastDocument.NOT_FAST);
-        return Arrays.copyOfRange(json, from, at);
+        expires = took(EXPIRES) ? string() : null;
     }
 
     private Map<String, Long> clock() {
-        require(take(CLOCK));
-        String actor = text();
+        require(took(CLOCK));
+        String actor = string();
         long counter = counter();
-        if (json[at] != ',') {
+        if (!isNext(',')) {
             return Map.of(actor, counter);
         }
         Map<String, Long> entries = new HashMap<>();
         entries.put(actor, counter);
-        while (json[at] == ',') {
-            at++;
-            entries.put(text(), counter());
+        while (took(',')) {
+            entries.put(string(), counter());
         }
         return entries;
     }
 
     private long counter() {
-        require(take(':'));
+        require(took(':'));
         return number();
-    }
-
-    /** A number without a sign. */
-    private long number() {
-        if (take('0')) {
-            return 0;
-        }
-        int from = at;
-        long number = 0;
-        while (json[at] >= '0' && json[at] <= '9') {
-            number = 10 * number + (json[at++] - '0');
-        }
-        require(at > from && at - from <= MAX_DIGITS);
-        return number;
     }
 
     /** The last member. */
     private Replicas replicas() {
         int end = lastBrace();
-        require(take(REPLICAS) && end - at <= LONGEST_KNOWN);
-        String spelt = new String(json, at, end - at, StandardCharsets.ISO_8859_1);
+        require(took(REPLICAS) && end - at <= LONGEST_KNOWN);
+        String spelt = asciiText(at, end);
         Replicas known = KNOWN_REPLICAS.get(spelt);
         if (known != null) {
             return known;
@@ -267,60 +238,8 @@ public final class FastAnswers {
         return last;
     }
 
-    private String text(byte[] name) {
-        require(take(name));
-        return text();
-    }
-
-    private String text() {
-        require(json[at] == '"');
-        int from = at + 1;
-        int end = ByteScan.plainEnd(json, from, json.length);
-        if (json[end] != '"') {
-            return new String(utf8(), StandardCharsets.UTF_8);
-        }
-        at = end + 1;
-        return new String(json, from, end - from, StandardCharsets.ISO_8859_1);
-    }
-
-    /** The text whose opening quote comes next. */
-    private byte[] utf8() {
-        return passed(texts.textOrNull(json, at + 1, json.length));
-    }
-
-    /** Goes behind the string that was just decoded. */
-    private byte[] passed(byte[] decodedOrNull) {
-        require(decodedOrNull != null);
-        at = texts.end() + 1;
-        return decodedOrNull;
-    }
-
-    private boolean take(char expected) {
-        boolean isThere = json[at] == expected;
-        at += isThere ? 1 : 0;
-        return isThere;
-    }
-
-    private boolean take(byte[] expected) {
-        boolean isThere = ByteScan.hasAt(json, at, expected);
-        at += isThere ? expected.length : 0;
-        return isThere;
-    }
-
-    private static void require(boolean isPlain) {
-        if (!isPlain) {
-            throw new NotFast();
-        }
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** Without a stack trace, which would cost more than the parser that takes over. */
-    private static final class NotFast extends RuntimeException {
-        NotFast() {
-            super(null, null, false, false);
-        }
+    private String member(byte[] name) {
+        require(took(name));
+        return string();
     }
 }

@@ -1,12 +1,12 @@
 package io.kvorum.client.protocol;
 
+import io.kvorum.json.fast.FastJson;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.ValueJson;
-import io.kvorum.version.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

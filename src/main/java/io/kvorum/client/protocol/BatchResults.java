@@ -1,6 +1,6 @@
 package io.kvorum.client.protocol;
 
-import io.kvorum.json.ByteScan;
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.runtime.VertxNetty;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;

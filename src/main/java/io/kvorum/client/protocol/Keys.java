@@ -2,7 +2,7 @@ package io.kvorum.client.protocol;
 
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.nio.charset.StandardCharsets;
 
 /** Keys on their way into a URI. */

@@ -4,7 +4,7 @@ import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.json.FastDocument;
+import io.kvorum.json.fast.FastDocument;
 import io.kvorum.request.RequestFields;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;

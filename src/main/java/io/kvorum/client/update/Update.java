@@ -13,7 +13,7 @@ import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package io.kvorum.http.exchange;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import java.util.Arrays;
 
 /** A strict, single-pass percent-decoder. Malformed input is refused, and a plus sign is not decoded as a space. */

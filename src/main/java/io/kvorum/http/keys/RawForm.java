@@ -3,7 +3,7 @@ package io.kvorum.http.keys;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.MediaType;
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
 

@@ -2,7 +2,7 @@ package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.request.Addition;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.ReadAnswer;

@@ -1,6 +1,6 @@
 package io.kvorum.replication.watch;
 
-import io.kvorum.json.Utf8;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.ETags;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.WatchEvent.Put;

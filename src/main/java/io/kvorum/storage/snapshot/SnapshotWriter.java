@@ -1,6 +1,6 @@
 package io.kvorum.storage.snapshot;
 
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.DiskFullException;

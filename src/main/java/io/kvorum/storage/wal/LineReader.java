@@ -1,6 +1,6 @@
 package io.kvorum.storage.wal;
 
-import io.kvorum.json.ByteScan;
+import io.kvorum.json.fast.ByteScan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.Journal;
 import io.kvorum.storage.StorageException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.json.Checksum;
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.port.DiskFullException;

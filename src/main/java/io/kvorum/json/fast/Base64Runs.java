@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import java.util.Arrays;
 import java.util.Base64;
@@ -7,7 +7,7 @@ import java.util.Base64;
  * The JDK's base64 for bytes that others stand around, a few kilobytes a call. Where the JVM vectorizes it, that is after thousands of calls, which
  * whole megabytes would take minutes to make, and no array of a whole value's size is needed in between. Thread-safe.
  */
-public final class Base64Runs {
+final class Base64Runs {
     static final int GROUP_BYTES = 3;
     static final int GROUP_LETTERS = 4;
 
@@ -17,12 +17,12 @@ public final class Base64Runs {
     private Base64Runs() {}
 
     /** Letters that so many bytes take, padding included. */
-    public static int letters(int bytes) {
+    static int letters(int bytes) {
         return Math.multiplyExact((bytes + GROUP_BYTES - 1) / GROUP_BYTES, GROUP_LETTERS);
     }
 
     /** Writes the {@link #letters} of the bytes, and returns where they end. */
-    public static int encode(byte[] bytes, int from, int to, byte[] into, int intoFrom) {
+    static int encode(byte[] bytes, int from, int to, byte[] into, int intoFrom) {
         byte[] run = new byte[Math.min(RUN_BYTES, to - from)];
         byte[] letters = new byte[letters(run.length)];
         int end = intoFrom;

@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

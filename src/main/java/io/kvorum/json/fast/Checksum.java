@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

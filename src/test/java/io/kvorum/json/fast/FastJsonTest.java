@@ -1,4 +1,4 @@
-package io.kvorum.version;
+package io.kvorum.json.fast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

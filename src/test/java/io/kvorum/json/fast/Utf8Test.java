@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

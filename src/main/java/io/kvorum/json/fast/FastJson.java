@@ -1,10 +1,5 @@
-package io.kvorum.version;
+package io.kvorum.json.fast;
 
-import io.kvorum.json.Base64Runs;
-import io.kvorum.json.ByteScan;
-import io.kvorum.json.Checksum;
-import io.kvorum.json.Escapes;
-import io.kvorum.json.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -13,10 +8,8 @@ import java.util.Arrays;
  * the lines of released builds were written by that. Used by one thread.
  */
 public final class FastJson {
-    static final byte[] ENTRY = {'"', ':'};
 
     private static final int LONGEST_NUMBER = 19;
-    private static final int LOGICAL_DIGITS = 5;
     private static final int MIN = 64;
 
     private byte[] bytes;
@@ -26,8 +19,13 @@ public final class FastJson {
         bytes = new byte[expectedLength];
     }
 
+    /** The bytes of a constant piece of JSON. */
+    public static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
     /** Room for so many bytes of values, as base64 or as text with some escapes. */
-    public static int room(long valueBytes) {
+    public static int capacityFor(long valueBytes) {
         return (int) Math.min(valueBytes + valueBytes / 3, Integer.MAX_VALUE / 2);
     }
 
@@ -37,19 +35,19 @@ public final class FastJson {
     }
 
     /** What was put, without its last brace, closed by its checksum. */
-    byte[] sealed() {
+    public byte[] sealed() {
         return Checksum.seal(bytes, at);
     }
 
     /** Closes with a checksum, where it lies, what was put from there on. */
-    void seal(int from) {
+    public void seal(int from) {
         ensure(Checksum.SUFFIX_LENGTH);
         Checksum.sealInPlace(bytes, from, at);
         at += Checksum.SUFFIX_LENGTH;
     }
 
     /** Forgets what was put. */
-    void clear() {
+    public void clear() {
         at = 0;
     }
 
@@ -74,7 +72,7 @@ public final class FastJson {
     }
 
     /** The same for JSON that other bytes may stand around. */
-    void put(byte[] source, int from, int to) {
+    public void put(byte[] source, int from, int to) {
         ensure(to - from);
         System.arraycopy(source, from, bytes, at, to - from);
         at += to - from;
@@ -129,7 +127,7 @@ public final class FastJson {
     }
 
     /** As {@link #putText(String)}, for a text that is at hand in UTF-8. */
-    void putAsString(byte[] text, int from, int to) {
+    public void putAsString(byte[] text, int from, int to) {
         if (ByteScan.plainEnd(text, from, to) == to) {
             put(text, from, to);
         } else {
@@ -174,7 +172,8 @@ public final class FastJson {
         putComma();
         put('"');
         putText(name);
-        put(ENTRY);
+        put('"');
+        put(':');
     }
 
     /** Puts a member: a number or a flag as it is, anything else as a string. */
@@ -191,12 +190,12 @@ public final class FastJson {
 
     /** Puts a number that is not negative. */
     public void put(long number) {
-        ensure(LONGEST_NUMBER);
         putDigits(number, digits(number));
     }
 
     /** Two digits a division, with leading zeros where the number has fewer. */
-    private void putDigits(long number, int digits) {
+    public void putDigits(long number, int digits) {
+        ensure(LONGEST_NUMBER);
         long rest = number;
         int end = at + digits;
         for (; end - at >= 2; end -= 2, rest /= 100) {
@@ -208,27 +207,6 @@ public final class FastJson {
             bytes[at] = (byte) ('0' + rest);
         }
         at += digits;
-    }
-
-    /** Puts what {@link HybridTimestamp#toString} says. */
-    public void put(HybridTimestamp timestamp) {
-        put(timestamp.millis());
-        put('.');
-        ensure(LONGEST_NUMBER);
-        putDigits(timestamp.logical(), LOGICAL_DIGITS);
-    }
-
-    /** Puts the entries of an object, {@code "actor":counter}, without its braces. */
-    public void putClock(VectorClock clock) {
-        for (int i = 0; i < clock.size(); i++) {
-            if (i > 0) {
-                put(',');
-            }
-            put('"');
-            putText(clock.actor(i));
-            put(ENTRY);
-            put(clock.counter(i));
-        }
     }
 
     private static int digits(long number) {

@@ -1,4 +1,4 @@
-package io.kvorum.json;
+package io.kvorum.json.fast;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -31,7 +31,7 @@ public final class Escapes {
     private Escapes() {}
 
     /** Writes the shortest escape of a character, and returns where it ends. */
-    public static int put(char c, byte[] into, int at) {
+    static int put(char c, byte[] into, int at) {
         into[at] = '\\';
         if (c < LETTERS.length && LETTERS[c] != 0) {
             into[at + 1] = LETTERS[c];
@@ -45,7 +45,7 @@ public final class Escapes {
     }
 
     /** What the escape at this place says, a pair of surrogates counting as one; negative for no escape, or half of a pair. */
-    static int codePointAt(byte[] json, int at, int to) {
+    public static int codePointAt(byte[] json, int at, int to) {
         if (to - at < SHORTEST || json[at] != '\\') {
             return NONE;
         }
@@ -78,7 +78,7 @@ public final class Escapes {
     }
 
     /** Bytes of the escape that {@link #codePointAt} has read. */
-    static int length(byte[] json, int at, int codePoint) {
+    public static int length(byte[] json, int at, int codePoint) {
         return json[at + 1] != 'u' ? SHORTEST : LONGEST * Character.charCount(codePoint);
     }
 

@@ -1,9 +1,7 @@
-package io.kvorum.json;
-
-import java.nio.charset.StandardCharsets;
+package io.kvorum.json.fast;
 
 /**
- * Checks a JSON document (RFC 8259) where it lies, without a parser. It accepts only what {@link JsonSource} accepts too. Whatever
+ * Checks a JSON document (RFC 8259) where it lies, without a parser. It accepts only what {@code JsonSource} accepts too. Whatever
  * comes near one of the parser's limits, good or bad, is left to the parser, which also says what is wrong. Thread-safe.
  */
 public final class FastDocument {
@@ -14,9 +12,9 @@ public final class FastDocument {
     private static final int LONGEST_NUMBER = 100;
     private static final int LONGEST_NAME = 10_000;
 
-    private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] TRUE = FastJson.ascii("true");
+    static final byte[] FALSE = FastJson.ascii("false");
+    private static final byte[] NULL = FastJson.ascii("null");
 
     private FastDocument() {}
 
@@ -62,7 +60,7 @@ public final class FastDocument {
     }
 
     /** Where the first byte from this place on is that is no white space. */
-    static int spaceEnd(byte[] json, int from) {
+    public static int spaceEnd(byte[] json, int from) {
         int at = from;
         while (at < json.length && isSpace(json[at])) {
             at++;
