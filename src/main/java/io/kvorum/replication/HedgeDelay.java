@@ -7,11 +7,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tracks replica response times to decide when a read is hedged. A read that waits longer than usual also asks another
  * replica, and a replica that is repeatedly late is no longer asked first. Confined to one event loop.
+ *
+ * @see <a href="https://research.google/pubs/the-tail-at-scale/">Dean and Barroso, The Tail at Scale: hedged
+ *     requests</a>
  */
 final class HedgeDelay {
     /** The number of recent response times that the percentile is computed from. */
     private static final int REMEMBERED = 256;
 
+    /** The delay is recomputed after this many new response times. */
     private static final int REMADE_AFTER = 32;
     private static final double PERCENTILE = 0.95;
     /**

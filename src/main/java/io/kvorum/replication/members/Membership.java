@@ -35,6 +35,7 @@ public final class Membership {
 
     private boolean changing;
 
+    /** A queued change of the topology. */
     private record Change(UnaryOperator<Topology> step, Promise<Topology> done) {}
 
     /**

@@ -65,6 +65,7 @@ final class DirtyKey {
     /** A replica's notice, with the {@link View#step} at which it arrived. */
     private record Heard(long fingerprint, RecordDigest digest, long position, long at) {}
 
+    /** A request for a read, with the {@link View#step} at which it was made. */
     private record Demand(long at, Promise<Boolean> expired) {}
 
     DirtyKey(View view, ViewKey held, WatchContext context) {

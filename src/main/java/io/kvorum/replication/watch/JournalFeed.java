@@ -70,6 +70,7 @@ final class JournalFeed {
      */
     record Renewal(long journal, String held, long position, long lastChange, Renewed subscription) {}
 
+    /** A subscription that waits to be sent with the next batch. */
     private record Subscribing(KeyFilter filter, Promise<Renewal> answer) {}
 
     JournalFeed(String node, WatchContext context, Listener listener) {

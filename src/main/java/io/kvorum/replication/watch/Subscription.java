@@ -32,6 +32,7 @@ final class Subscription {
     /** Numbers the sweeps, so that the pages of an abandoned sweep are dropped. */
     private int sweep;
 
+    /** How far the sweep of the member has progressed. */
     private enum State {
         /** Nothing is known of the member, and no key is dirty for it. */
         NONE,

@@ -17,6 +17,7 @@ final class StatusExchange {
     private final Runnable whenHeard;
     private final Map<String, Contact> contacts = new TreeMap<>();
 
+    /** The state of the exchange with one node. */
     private static final class Contact {
         /** The report last sent to the node; null if the node should be asked again regardless. */
         private Report sent;

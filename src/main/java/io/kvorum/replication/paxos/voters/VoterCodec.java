@@ -39,6 +39,7 @@ public final class VoterCodec {
 
     private VoterCodec() {}
 
+    /** A decoder of one type from a parsed line. */
     private interface Reading<T> {
         T of(SealedJson json) throws MalformedRecordException;
     }

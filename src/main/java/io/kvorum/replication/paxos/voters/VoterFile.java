@@ -37,6 +37,7 @@ final class VoterFile {
     /** The voter that this node was when it detected a loss of data; otherwise null. */
     private Voter lost;
 
+    /** A queued change of the voter state. */
     private record Change(UnaryOperator<VoterState> step, Promise<VoterState> done) {}
 
     /**
