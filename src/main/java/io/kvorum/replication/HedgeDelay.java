@@ -17,6 +17,7 @@ final class HedgeDelay {
 
     /** The delay is recomputed after this many new response times. */
     private static final int REMADE_AFTER = 32;
+
     private static final double PERCENTILE = 0.95;
     /**
      * The factor between the percentile and the delay. A second call has a cost too, so a replica gets more than the

@@ -13,8 +13,7 @@ import io.kvorum.version.Record;
  *     including clock skew. At most a quarter of {@code keepMillis}
  * @param maxSkewMillis the maximum difference between the clocks of two nodes
  * @param longestRequestMillis the maximum timeout that a request may specify
- * @see
- *     <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
+ * @see <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
  *     in Cassandra</a>, where time alone decides
  */
 public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis, long longestRequestMillis) {
