@@ -238,7 +238,7 @@ public sealed interface StorageMessages {
     /** Ask for the number of the log's last group commit. */
     public record GetLastCommit() implements StorageMessages, AboutNode<Long> {}
 
-    /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
+    /** See {@link io.kvorum.storage.engine.Capacity#checkRoom}. */
     public record CheckRoom(List<String> downMembers) implements StorageMessages, AboutNode<List<String>> {}
 
     /** Ask how far this node has purged. */
@@ -247,7 +247,7 @@ public sealed interface StorageMessages {
     /** Adopt another node's purge horizon as far as it reaches further. */
     public record InheritPurgeHorizon(PurgeHorizon horizon) implements StorageMessages, AboutNode<Void> {}
 
-    /** See {@link io.kvorum.storage.engine.StorageEngine#setAside}. */
+    /** See {@link io.kvorum.storage.engine.Metadata#setAside}. */
     public record SetAside(List<Record> records) implements StorageMessages, AboutNode<Void> {}
 
     /** Write a snapshot that has none of the records which were removed so far. */

@@ -14,9 +14,11 @@ import io.kvorum.testing.ManualBackground;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.SeededEntropy;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
+import io.kvorum.version.Window;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,8 +142,9 @@ public class StorageBenchmark {
     }
 
     private void write(Blackhole hole) {
-        Appended appended = engine.write(keys[next++ & (KEYS - 1)], value, null);
-        engine.whenDurable(appended.sequence(), failure -> {
+        Appended appended =
+                engine.appender().write(keys[next++ & (KEYS - 1)], value, null, Attributes.NONE, null, Window.ANY);
+        engine.appender().whenDurable(appended.sequence(), failure -> {
             if (failure != null) {
                 throw new IllegalStateException("The write failed", failure);
             }

@@ -5,13 +5,13 @@ import java.util.List;
 
 /** Records on disk. */
 final class DiskMutants {
-    private static final String APPENDER = "storage/engine/Appender.java";
+    private static final String CAPACITY = "storage/engine/Capacity.java";
     private static final String STORE = "storage/disk/DiskStore.java";
     private static final String TEST = "storage.engine.DiskEngineTest#";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
-                    .in(APPENDER, "table.requireRoom();", "table.requireRoom(); store.put(record);")
+                    .in(CAPACITY, "table().requireRoom();", "table().requireRoom(); store.put(record);")
                     .caughtByTest(
                             TEST + "the_table_shows_a_write_only_when_the_log_has_it",
                             "a write whose outcome is unknown may be seen"),

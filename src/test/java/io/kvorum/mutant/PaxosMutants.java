@@ -68,7 +68,7 @@ final class PaxosMutants {
                             "a write on one replica must be overwritten before its retry"),
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
-                            "storage/engine/Appender.java",
+                            "storage/engine/DurableAcceptor.java",
                             "append(record, held).sequence();",
                             "append(record, held).sequence() * (written == null ? 0 : 1);")
                     .caughtByTest(

@@ -75,7 +75,7 @@ final class PurgeMutants {
                     .in("replication/quarantine/PurgeEvidence.java", "witnesses >= witnessesNeeded", "witnesses > 0")
                     .caughtByTest(PURGE_SEEDS, "several disks must be rolled back beside a full node"),
             Mutant.of("horizon-not-inherited", "A new or rebuilt node knows nothing of earlier purges.")
-                    .in("replication/purge/TombstoneGuard.java", "engine.purgeFiles().inherit(horizon);", "")
+                    .in("replication/purge/TombstoneGuard.java", "engine.metadata().purgeFiles().inherit(horizon);", "")
                     .caughtByTest(PURGE_SEEDS, "a disk must be rolled back after the other machines were replaced"),
             Mutant.of(
                             "newcomer-vouches-for-old-files",

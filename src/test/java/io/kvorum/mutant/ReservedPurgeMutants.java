@@ -4,7 +4,7 @@ import java.util.List;
 
 /** How reserved keys are purged soon after their end. */
 final class ReservedPurgeMutants {
-    private static final String ENGINE = "storage/engine/StorageEngine.java";
+    private static final String METADATA = "storage/engine/Metadata.java";
     private static final String PURGE = "replication/purge/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/purge/ReservedRecords.java";
     private static final String PROPOSAL = "replication/paxos/Proposal.java";
@@ -44,14 +44,14 @@ final class ReservedPurgeMutants {
                             "nobody must read the key"),
             Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
                     .in(
-                            "storage/engine/Appender.java",
+                            "storage/engine/DurableAcceptor.java",
                             "Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)",
                             "floor < 0")
                     .caughtByTest(
                             SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
                             "the step must come after the purge"),
             Mutant.of("floor-forgotten-at-start", "A node starts without its promise floor.")
-                    .in(ENGINE, "recovered.promiseFloorMillis()", "0")
+                    .in(METADATA, "recovered.promiseFloorMillis()", "0")
                     .caughtByTest(
                             SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
                             "the step must come after the purge and a start"),

@@ -120,7 +120,7 @@ final class StorageMutants {
                             "storage.engine.DiskTroubleTest", "a simulated disk fills too soon to take a whole record"),
             Mutant.of("reads-show-what-is-not-durable", "Reads show writes whose fsync is under way.")
                     .in(ENGINE, "        return store.find(key);", """
-                                    Record newest = appender.newest(key);
+                                    io.kvorum.version.Record newest = appender.newest(key);
                                     return newest == null
                                             ? null
                                             : new StoredRecord() {
@@ -148,7 +148,7 @@ final class StorageMutants {
                                                     return null;
                                                 }
 
-                                                public Record record() {
+                                                public io.kvorum.version.Record record() {
                                                     return newest;
                                                 }
                                             };

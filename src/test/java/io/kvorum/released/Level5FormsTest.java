@@ -116,7 +116,7 @@ class Level5FormsTest {
         store.raise(RELEASE.level());
         store.merge(record);
         return RecordFormsTest.described(record, RELEASE) + "\nfingerprint "
-                + store.engine().fingerprint(record.key(), NOW_MILLIS);
+                + store.engine().store().fingerprint(record.key(), NOW_MILLIS);
     }
 
     private static String described(Topology topology) {
@@ -166,7 +166,8 @@ class Level5FormsTest {
         String floor = text(MOVED.filesOf("node1").get("floor.json"));
         MemoryStore store = new MemoryStore();
         store.raise(RELEASE.level());
-        store.engine().raisePromiseFloor(new JsonObject(floor).getLong("millis"), failure -> assertThat(failure)
+        store.engine().acceptor().raisePromiseFloor(new JsonObject(floor).getLong("millis"), failure -> assertThat(
+                        failure)
                 .isNull());
         store.close();
         assertThat(store.files()).contains("floor.json\n" + floor);

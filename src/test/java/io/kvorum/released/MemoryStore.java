@@ -84,13 +84,13 @@ final class MemoryStore implements StorageListener {
 
     /** Takes a record as from another replica, in a batch of its own. */
     void merge(Record record) {
-        engine.merge(record);
+        engine.appender().merge(record);
         settle();
     }
 
     /** Lets it take the forms of this level. */
     void raise(int level) {
-        engine.raise(level, MemoryStore::failUnlessNull);
+        engine.metadata().raise(level, MemoryStore::failUnlessNull);
         settle();
     }
 

@@ -68,7 +68,7 @@ class RecordFormsTest {
         MemoryStore store = new MemoryStore();
         store.raise(release.level());
         store.merge(record);
-        long[] sections = store.engine().digests();
+        long[] sections = store.engine().store().digests();
         int section = 0;
         while (sections[section] == 0) {
             section++;

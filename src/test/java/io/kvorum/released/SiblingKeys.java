@@ -142,7 +142,7 @@ final class SiblingKeys extends SampleKeys {
                         .containsExactlyInAnyOrderElementsOf(sample.found());
             }
         }
-        assertThat(store.engine().recordCount()).isEqualTo(sets.size() * SAMPLES.size());
+        assertThat(store.engine().store().size()).isEqualTo(sets.size() * SAMPLES.size());
     }
 
     @Override

@@ -9,9 +9,11 @@ import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
+import io.kvorum.version.Window;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -97,9 +99,11 @@ class StorageOnFilesTest {
         Throwable failure = onLoop(result -> {
             long last = 0;
             for (int i = 0; i < count; i++) {
-                last = engine.write("key" + i, Value.text(value + i), null).sequence();
+                last = engine.appender()
+                        .write("key" + i, Value.text(value + i), null, Attributes.NONE, null, Window.ANY)
+                        .sequence();
             }
-            engine.whenDurable(last, result::complete);
+            engine.appender().whenDurable(last, result::complete);
         });
         assertThat(failure).isNull();
     }
@@ -125,7 +129,7 @@ class StorageOnFilesTest {
         try (FileDisk disk = FileDisk.open(directory)) {
             StorageEngine engine = open(disk);
             assertThat(engine.actor()).isEqualTo(actor);
-            assertThat(engine.keyCount()).isEqualTo(3000);
+            assertThat(engine.store().liveKeys()).isEqualTo(3000);
             assertThat(value(engine, "key2999")).isEqualTo("first2999");
             writeAll(engine, 2000, "second");
         }

@@ -81,8 +81,8 @@ public final class Journal {
 
     /** A level never falls. */
     public void checkLevel(StorageEngine engine) {
-        assertThat(engine.level()).as("the level of the directory").isGreaterThanOrEqualTo(level);
-        level = engine.level();
+        assertThat(engine.metadata().level()).as("the level of the directory").isGreaterThanOrEqualTo(level);
+        level = engine.metadata().level();
     }
 
     /** A seed that no start before had: a node never draws the same randomness twice. */
@@ -181,7 +181,7 @@ public final class Journal {
     /** All that a store holds, by key. */
     public static SortedMap<String, Record> held(StorageEngine engine) {
         SortedMap<String, Record> held = new TreeMap<>();
-        Walk walk = engine.walk(Selection.ALL);
+        Walk walk = engine.store().walk(Selection.ALL);
         boolean hasMore = true;
         while (hasMore) {
             hasMore = walk.next(0, record -> {
@@ -235,7 +235,7 @@ public final class Journal {
                     .as("%s is a state that was written", held)
                     .isTrue();
         });
-        assertThat(engine.recordCount()).isLessThanOrEqualTo(states.size());
+        assertThat(engine.store().size()).isLessThanOrEqualTo(states.size());
         for (Record record : takenBack) {
             Record held = StorageRig.held(engine, record.key());
             Sibling gone = record.versioned().siblings().get(0);

@@ -32,7 +32,7 @@ public final class MemberLists {
                 : written.get(written.size() - 1).join(joining);
         written.add(next);
         int number = written.size();
-        rig.engine.replaceFile(FILE, next.toJson(), failure -> {
+        rig.engine.metadata().replaceFile(FILE, next.toJson(), failure -> {
             if (failure == null) {
                 promised = number;
             }

@@ -14,11 +14,13 @@ import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.SimTables;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
+import io.kvorum.version.Window;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -179,17 +181,22 @@ public final class StorageRig implements StorageListener {
         }
     }
 
+    /** Writes a value that never expires, without waiting and without a note in the journal. */
+    public Appended write(String key, Value valueOrNull, ContextToken contextOrNull) {
+        return engine.appender().write(key, valueOrNull, contextOrNull, Attributes.NONE, null, Window.ANY);
+    }
+
     /** Writes without waiting. */
     public Appended append(String key, String value) {
         return append(key, value, null);
     }
 
     public Appended append(String key, String value, ContextToken context) {
-        Appended appended = engine.write(key, value == null ? null : Value.text(value), context);
+        Appended appended = write(key, value == null ? null : Value.text(value), context);
         journal.minted(
                 appended.record(),
                 appended.record().versioned().siblings().get(0).dot());
-        engine.whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
+        engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
         return appended;
     }
 
@@ -211,10 +218,10 @@ public final class StorageRig implements StorageListener {
 
     /** Takes what another replica has, without waiting. */
     public Appended merge(Record incoming) {
-        Appended appended = engine.merge(incoming);
+        Appended appended = engine.appender().merge(incoming);
         if (appended.sequence() != 0) {
             journal.appended(appended.record());
-            engine.whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
+            engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
         }
         return appended;
     }
@@ -224,7 +231,7 @@ public final class StorageRig implements StorageListener {
         try {
             Appended appended = append(key, value);
             AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
-            engine.whenDurable(appended.sequence(), outcome::set);
+            engine.appender().whenDurable(appended.sequence(), outcome::set);
             settle();
             return outcome.get();
         } catch (KvorumException e) {
@@ -243,8 +250,9 @@ public final class StorageRig implements StorageListener {
     /** Raises the directory to the next level; yields why it was not, null when it was. */
     public Throwable raise() {
         AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
-        int to = Math.min(engine.level() + 1, settings.build().highest().number());
-        engine.raise(to, failure -> {
+        int to = Math.min(
+                engine.metadata().level() + 1, settings.build().highest().number());
+        engine.metadata().raise(to, failure -> {
             outcome.set(failure);
             if (failure == null) {
                 journal.raised(to);
@@ -256,7 +264,7 @@ public final class StorageRig implements StorageListener {
 
     public SnapshotResult snapshot() {
         AtomicReference<SnapshotResult> result = new AtomicReference<>();
-        engine.snapshot(result::set, failure -> {});
+        engine.snapshots().take(result::set, failure -> {});
         settle();
         return result.get();
     }

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Handles {@link StorageMessages} by calling the storage engine. Used on the store's thread, except for the getters
@@ -62,10 +63,10 @@ public final class StorageService {
         this.ballast = ballast;
         this.engine = engine;
         this.clock = ports.clock();
-        this.prefetcher = engine.prefetcher();
-        this.walks = new StoreWalks(engine::walk, false, limits.pageRecords(), clock);
-        this.reservedWalks = new StoreWalks(engine::walk, true, limits.pageRecords(), clock);
-        this.digestScans = new DigestScans(engine::walk, limits.digestSlices(), clock, ports.scheduler());
+        this.prefetcher = engine.store().prefetcher();
+        this.walks = new StoreWalks(engine.store()::walk, false, limits.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(engine.store()::walk, true, limits.pageRecords(), clock);
+        this.digestScans = new DigestScans(engine.store()::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new TombstoneGuard(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
@@ -100,64 +101,64 @@ public final class StorageService {
 
     /** Whether recovery had to leave records out. */
     public boolean lostRecords() {
-        return engine.lostRecords();
+        return engine.metadata().lostRecords();
     }
 
     /** Returns the build that is running. */
     public Build build() {
-        return engine.build();
+        return engine.metadata().build();
     }
 
     /** Returns the data directory's format level. */
     public int level() {
-        return engine.level();
+        return engine.metadata().level();
     }
 
     /** Returns the number of keys that hold a value. Callable from any thread. */
     public int keyCount() {
-        return engine.keyCount();
+        return engine.store().liveKeys();
     }
 
     /** Bytes that count against {@link #recordMemoryLimit}. Callable from any thread. */
     public long recordMemory() {
-        return engine.recordMemory();
+        return engine.capacity().recordMemory();
     }
 
     /** Bytes of heap used by records and by writes that wait for the disk. Callable from any thread. */
     public long takenMemory() {
-        return engine.recordHeapMemory() + engine.pendingMemory();
+        return engine.capacity().takenMemory();
     }
 
     /** Bytes left for records before writes that need more are refused. Callable from any thread. */
     public long freeRecordMemory() {
-        return engine.freeRecordMemory();
+        return engine.capacity().freeRecordMemory();
     }
 
     /**
      * The memory limit for records, on and off the heap, given their current mix of sizes. Callable from any thread.
      */
     public long recordMemoryLimit() {
-        return engine.recordMemoryLimit();
+        return engine.capacity().recordMemoryLimit();
     }
 
     /** Callable from any thread. */
     public WriteProgress writeProgress() {
-        return engine.writeProgress();
+        return engine.capacity().writeProgress();
     }
 
     /** Replaces all quotas. */
     public void setQuotas(List<Quota> all) {
-        engine.setQuotas(all);
+        engine.quotas().set(all);
     }
 
     /** Callable from any thread. */
     public Quotas quotas() {
-        return engine.quotas();
+        return engine.quotas().inForce();
     }
 
     /** Whether the store holds no records at all, not even tombstones. */
     public boolean isEmpty() {
-        return engine.recordCount() == 0;
+        return engine.store().size() == 0;
     }
 
     /**
@@ -178,14 +179,16 @@ public final class StorageService {
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
                 .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
-                .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine::merge))
+                .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine.appender()::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
-                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), engine::receive))
+                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), engine.appender()::receive))
                 .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
                 .on(StorageMessages.SaveFile.class, this::save)
                 .on(StorageMessages.NextReserved.class, this::reserved)
-                .on(StorageMessages.RaiseLevel.class, raise -> future(done -> engine.raise(raise.level(), done)))
-                .on(StorageMessages.ForgetLoss.class, forget -> future(engine::forgetLoss))
+                .on(
+                        StorageMessages.RaiseLevel.class,
+                        raise -> future(done -> engine.metadata().raise(raise.level(), done)))
+                .on(StorageMessages.ForgetLoss.class, forget -> future(engine.metadata()::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
                 .on(StorageMessages.NextSlice.class, walks::next)
                 .on(StorageMessages.NextExpired.class, this::nextExpired)
@@ -193,7 +196,9 @@ public final class StorageService {
                 .on(
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
-                .on(StorageMessages.GetDigests.class, get -> digestScans.advance(prefetcher::digests, engine::digests))
+                .on(
+                        StorageMessages.GetDigests.class,
+                        get -> digestScans.advance(prefetcher::digests, engine.store()::digests))
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(
@@ -205,12 +210,15 @@ public final class StorageService {
                 .on(StorageMessages.GetLastCommit.class, get -> Future.succeededFuture(engine.lastCommit()))
                 .on(
                         StorageMessages.CheckRoom.class,
-                        check -> Future.succeededFuture(engine.checkRoom(check.downMembers())))
+                        check -> Future.succeededFuture(engine.capacity().checkRoom(check.downMembers())))
                 .on(
                         StorageMessages.GetPurgeHorizon.class,
-                        get -> Future.succeededFuture(engine.purgeFiles().horizon()))
+                        get -> Future.succeededFuture(
+                                engine.metadata().purgeFiles().horizon()))
                 .on(StorageMessages.InheritPurgeHorizon.class, inherit -> old.inherit(inherit.horizon()))
-                .on(StorageMessages.SetAside.class, aside -> future(done -> engine.setAside(aside.records(), done)))
+                .on(
+                        StorageMessages.SetAside.class,
+                        aside -> future(done -> engine.metadata().setAside(aside.records(), done)))
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
     }
@@ -225,18 +233,25 @@ public final class StorageService {
     }
 
     private Future<Appended> write(StorageMessages.Write write) {
-        return Future.succeededFuture(engine.write(
-                write.key(), write.value(), write.context(), write.attributes(), write.expiry(), write.window()));
+        return Future.succeededFuture(engine.appender()
+                .write(
+                        write.key(),
+                        write.value(),
+                        write.context(),
+                        write.attributes(),
+                        write.expiry(),
+                        write.window()));
     }
 
     private Future<Appended> changeExpiry(StorageMessages.ChangeExpiry change) {
-        return Future.succeededFuture(engine.changeExpiry(
-                change.key(),
-                change.value(),
-                change.attributes(),
-                change.repeated(),
-                change.context(),
-                change.expiry()));
+        return Future.succeededFuture(engine.appender()
+                .changeExpiry(
+                        change.key(),
+                        change.value(),
+                        change.attributes(),
+                        change.repeated(),
+                        change.context(),
+                        change.expiry()));
     }
 
     private Future<Appended> unlessAbandoned(StorageMessages.UnlessAbandoned guarded) {
@@ -296,12 +311,13 @@ public final class StorageService {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        String cursor = engine.expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
-            lines.add(record.line());
-            digests.add(record.digest());
-            bytes[0] += record.length();
-            return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
-        });
+        String cursor = engine.store()
+                .expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
+                    lines.add(record.line());
+                    digests.add(record.digest());
+                    bytes[0] += record.length();
+                    return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
+                });
         return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
 
@@ -313,8 +329,15 @@ public final class StorageService {
 
     private Future<KeyPage> page(KeysRequest asked) {
         Promise<KeyPage> listed = Promise.promise();
-        engine.list(
-                asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), asked.maxBytes(), listed::complete);
+        Supplier<KeyPage> list = engine.store()
+                .list(
+                        asked.prefix(),
+                        asked.directory(),
+                        asked.after(),
+                        asked.maxKeys(),
+                        asked.maxBytes(),
+                        engine.nowMillis());
+        engine.lists().run(list, listed::complete);
         return listed.future();
     }
 
@@ -349,13 +372,13 @@ public final class StorageService {
             int at = i;
             if (failures.get(at) == null) {
                 // The outcome is known by now, so the callback runs immediately.
-                engine.whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
+                engine.appender().whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
             }
         }
     }
 
     private Future<Void> durable(long sequence) {
-        return future(done -> engine.whenDurable(sequence, done));
+        return future(done -> engine.appender().whenDurable(sequence, done));
     }
 
     private Future<Void> snapshot() {
@@ -374,7 +397,7 @@ public final class StorageService {
 
     private Future<Void> forcedSnapshot() {
         Promise<Void> taken = Promise.promise();
-        engine.snapshot(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
+        engine.snapshots().take(result -> taken.complete(), failure -> taken.fail(notTaken(failure)));
         return taken.future();
     }
 
@@ -388,7 +411,7 @@ public final class StorageService {
     }
 
     private Future<Void> save(StorageMessages.SaveFile file) {
-        return future(done -> engine.replaceFile(file.name(), file.content(), done));
+        return future(done -> engine.metadata().replaceFile(file.name(), file.content(), done));
     }
 
     private Future<Void> renewActor() {
@@ -401,7 +424,7 @@ public final class StorageService {
     }
 
     private StorageMessages.Stats stats() {
-        return new StorageMessages.Stats(engine.keyCount());
+        return new StorageMessages.Stats(engine.store().liveKeys());
     }
 
     /** Adapts an engine operation, which calls back with its failure or with null, to a future. */

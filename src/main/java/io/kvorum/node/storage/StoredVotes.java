@@ -38,7 +38,7 @@ final class StoredVotes {
             pending.add(one);
         }
         Promise<List<Vote>> votes = Promise.promise();
-        engine.whenDurable(last, failure -> votes.complete(told(pending, failure)));
+        engine.appender().whenDurable(last, failure -> votes.complete(told(pending, failure)));
         return votes.future();
     }
 
@@ -48,7 +48,7 @@ final class StoredVotes {
                 throw new KvorumException(
                         FailureCode.OVERLOADED, "Too many large records are being read at once; try again");
             }
-            return engine.vote(step, clock.wallMillis());
+            return engine.acceptor().vote(step, clock.wallMillis());
         } catch (KvorumException refused) {
             return new PendingVote(Vote.failed(refused), 0);
         }

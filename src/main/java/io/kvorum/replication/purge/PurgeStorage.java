@@ -33,6 +33,6 @@ public interface PurgeStorage {
     /** See {@link ReservedRecords#dropExpiredValues}. */
     Future<String> dropExpiredValues(Expired kind, long untilMillis, String from);
 
-    /** See {@link io.kvorum.storage.engine.StorageEngine#checkRoom}. */
+    /** See {@link io.kvorum.storage.engine.Capacity#checkRoom}. */
     Future<List<String>> checkRoom(List<String> downMembers);
 }

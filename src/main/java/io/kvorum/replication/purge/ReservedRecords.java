@@ -40,30 +40,30 @@ public final class ReservedRecords {
      */
     public Future<String> dropExpiredValues(Expired kind, long untilMillis, String from) {
         List<Record> tombstones = new ArrayList<>();
-        String cursor = engine.expired(kind, from, untilMillis, key -> true, stored -> {
+        String cursor = engine.store().expired(kind, from, untilMillis, key -> true, stored -> {
             Record record = stored.record();
             tombstones.add(Record.of(record.key(), kind.swept(record.versioned(), untilMillis)));
             return tombstones.size() < AT_ONCE;
         });
         long last = 0;
         for (Record tombstone : tombstones) {
-            last = Math.max(last, engine.receive(tombstone).sequence());
+            last = Math.max(last, engine.appender().receive(tombstone).sequence());
         }
         Promise<String> durable = Promise.promise();
-        engine.whenDurable(last, failure -> durable.complete(cursor, failure));
+        engine.appender().whenDurable(last, failure -> durable.complete(cursor, failure));
         return durable.future();
     }
 
     /** Answers as {@link ReservedPurgeRequest} says. */
     public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
-        if (engine.level() < Level.PROMISE_FLOOR.number()
+        if (engine.metadata().level() < Level.PROMISE_FLOOR.number()
                 || !retention.isLimited()
                 || request.floorMillis() > retention.highestFloorMillis(clock.wallMillis())
                 || old.awaitsSnapshot()) {
             return Future.succeededFuture();
         }
         Promise<Void> raised = Promise.promise();
-        engine.raisePromiseFloor(request.floorMillis(), failure -> raised.complete(null, failure));
+        engine.acceptor().raisePromiseFloor(request.floorMillis(), failure -> raised.complete(null, failure));
         return raised.future().map(durable -> old.awaitsSnapshot() ? null : answers(request));
     }
 
@@ -71,7 +71,8 @@ public final class ReservedRecords {
         List<Boolean> answers = new ArrayList<>(request.keys().size());
         for (String key : request.keys()) {
             StoredRecord held = engine.find(key);
-            boolean unused = !engine.isPending(key) && (held == null || isUnused(held, request.floorMillis()));
+            boolean unused =
+                    !engine.appender().isPending(key) && (held == null || isUnused(held, request.floorMillis()));
 
             answers.add(unused && (!request.remove() || (held != null && engine.remove(key, held.digest()))));
         }

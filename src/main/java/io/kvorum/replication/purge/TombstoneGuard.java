@@ -56,7 +56,7 @@ public final class TombstoneGuard {
         this.clock = clock;
         this.replacedLate = new RecentKeys(clock);
         if (retention.isLimited()) {
-            engine.beforeCommit(this::noteLateWrites);
+            engine.appender().beforeCommit(this::noteLateWrites);
         }
         // What this node did before it started is not known.
         changed();
@@ -92,7 +92,7 @@ public final class TombstoneGuard {
     }
 
     private boolean keepsHorizon() {
-        return engine.level() >= Level.RETRYABLE_WRITES.number();
+        return engine.metadata().level() >= Level.RETRYABLE_WRITES.number();
     }
 
     /** Merges a record of another node. */
@@ -101,11 +101,11 @@ public final class TombstoneGuard {
         // the announcement of a repeat, has no age and supersedes nothing.
         boolean replaces = record.versioned().wasWritten()
                 && retention.isOld(record, clock.wallMillis())
-                && (engine.isPending(record.key()) || engine.find(record.key()) != null);
+                && (engine.appender().isPending(record.key()) || engine.find(record.key()) != null);
         Appended appended = into.apply(record);
         if (replaces && appended.sequence() != 0) {
             // Until then the former state is what others read here.
-            engine.whenDurable(appended.sequence(), failure -> changed());
+            engine.appender().whenDurable(appended.sequence(), failure -> changed());
         }
         return appended;
     }
@@ -116,7 +116,7 @@ public final class TombstoneGuard {
      * @throws KvorumException INVALID_REQUEST when the record holds an old value
      */
     public Appended mergeYoung(Record record) {
-        long purged = engine.purgeFiles().horizon().tombstonesMillis();
+        long purged = engine.metadata().purgeFiles().horizon().tombstonesMillis();
         if (retention.holdsOldValue(record, clock.wallMillis())
                 || record.versioned().values().stream()
                         .anyMatch(value -> value.timestamp().millis() <= purged)) {
@@ -125,7 +125,7 @@ public final class TombstoneGuard {
                     "The write was rejected because it was sent through a node that is no longer a member and may"
                             + " have stale data. Send the request to a current member");
         }
-        return engine.merge(record);
+        return engine.appender().merge(record);
     }
 
     /** Removes a record that others have taken, unless it has changed; says whether it did. */
@@ -133,7 +133,7 @@ public final class TombstoneGuard {
         boolean gone = engine.remove(key, digest);
         if (gone) {
             changed();
-            givenAreGone = engine.removalsAreDurable();
+            givenAreGone = engine.snapshots().removalsAreDurable();
         }
         return gone;
     }
@@ -144,9 +144,9 @@ public final class TombstoneGuard {
      */
     public void snapshot(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
         if (snapshotWanted && awaitsSnapshot()) {
-            engine.snapshot(done, failed);
+            engine.snapshots().take(done, failed);
         } else {
-            engine.shortenLog(done, failed);
+            engine.snapshots().shortenLog(done, failed);
         }
     }
 
@@ -172,19 +172,19 @@ public final class TombstoneGuard {
     private Future<Void> raiseHorizon(long deletedMillis) {
         long step = Math.max(1, Math.min(HORIZON_STEP_MILLIS, retention.longestRequestMillis()));
         long horizon = (deletedMillis / step + 1) * step;
-        Future<Void> raised =
-                Future.future(done -> engine.purgeFiles().raise(horizon, failure -> done.complete(null, failure)));
+        Future<Void> raised = Future.future(
+                done -> engine.metadata().purgeFiles().raise(horizon, failure -> done.complete(null, failure)));
         return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
                 ? raised
                 : raised.compose(durable -> Future.future(
-                        done -> engine.raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
+                        done -> engine.acceptor().raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
     }
 
     /** Adopts another node's horizon. Below the level that has its file, it is written when the level rises. */
     public Future<Void> inherit(PurgeHorizon horizon) {
-        engine.purgeFiles().inherit(horizon);
+        engine.metadata().purgeFiles().inherit(horizon);
         return keepsHorizon()
-                ? Future.future(done -> engine.purgeFiles().save(failure -> done.complete(null, failure)))
+                ? Future.future(done -> engine.metadata().purgeFiles().save(failure -> done.complete(null, failure)))
                 : Future.succeededFuture();
     }
 
@@ -224,7 +224,7 @@ public final class TombstoneGuard {
         StoredRecord held = engine.find(tombstone.key());
         return isOldEnough(tombstone.key(), tombstone.millis())
                 && isWitnessed(tombstone.key(), tombstone.millis())
-                && !engine.isPending(tombstone.key())
+                && !engine.appender().isPending(tombstone.key())
                 && (held == null
                         || (!held.hasValueAt(retention.forgettableMillis(now))
                                 && isOldEnough(tombstone.key(), held.timestamp().millis())

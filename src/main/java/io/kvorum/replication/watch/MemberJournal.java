@@ -77,7 +77,7 @@ public final class MemberJournal {
             generation = ofGeneration;
             name = (ports.entropy().nextLong() & WatchId.NUMBER_MASK) | 1;
             journal = new Journal(maxBytes, ports.clock(), this::wake);
-            engine.keepJournal(journal);
+            engine.store().keepJournal(journal);
             List.copyOf(waiting.keySet()).forEach(this::wake);
         }
         expireLater();
@@ -114,7 +114,9 @@ public final class MemberJournal {
         for (KeyFilter filter : request.filters()) {
             renewed.add(new Renewed(
                     journal.subscribe(request.node(), filter),
-                    filter.exact() ? engine.fingerprint(filter.prefix(), request.nowMillis()) : Fingerprint.NO_VALUE));
+                    filter.exact()
+                            ? engine.store().fingerprint(filter.prefix(), request.nowMillis())
+                            : Fingerprint.NO_VALUE));
         }
         return new Subscribed(journal.position(), journal.lastChangeFor(request.node()), renewed);
     }
@@ -158,26 +160,29 @@ public final class MemberJournal {
                 digestedBytes += held.length();
                 digest = held.digest();
             }
-            notices.add(new Notice(key, engine.fingerprint(key, BEFORE_ALL_ENDS), digest));
+            notices.add(new Notice(key, engine.store().fingerprint(key, BEFORE_ALL_ENDS), digest));
         }
         return new Polled(notices, journal.position(), page.next(), page.droppedUpTo());
     }
 
     private Future<KeyPage> list(String prefix, String afterOrNull, long nowMillis) {
         Promise<Void> prefetched = Promise.promise();
-        engine.prefetcher().list(prefix, null, afterOrNull, PAGE_KEYS, nowMillis, prefetched::complete);
+        engine.store().prefetcher().list(prefix, null, afterOrNull, PAGE_KEYS, nowMillis, prefetched::complete);
         return prefetched.future().compose(warm -> page(prefix, afterOrNull, nowMillis));
     }
 
     private Future<KeyPage> page(String prefix, String afterOrNull, long nowMillis) {
         Promise<KeyPage> listed = Promise.promise();
-        engine.listAt(prefix, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis, listed::complete);
+        engine.lists()
+                .run(
+                        engine.store().list(prefix, null, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis),
+                        listed::complete);
         return listed.future();
     }
 
     private Swept swept(KeyPage page, Sweep sweep) {
         List<Notice> notices = page.keys().stream()
-                .map(listed -> new Notice(listed.key(), engine.fingerprint(listed.key(), sweep.nowMillis())))
+                .map(listed -> new Notice(listed.key(), engine.store().fingerprint(listed.key(), sweep.nowMillis())))
                 .toList();
         return new Swept(notices, journal.position(), page.upTo());
     }
@@ -212,7 +217,8 @@ public final class MemberJournal {
             findExpired(request, null, keys, found);
             return found.future();
         }
-        if (engine.fingerprint(prefix, request.endedAfterMillis()) != engine.fingerprint(prefix, request.nowMillis())) {
+        if (engine.store().fingerprint(prefix, request.endedAfterMillis())
+                != engine.store().fingerprint(prefix, request.nowMillis())) {
             keys.add(prefix);
         }
         return Future.succeededFuture();

@@ -1,12 +1,7 @@
 package io.kvorum.storage.engine;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
-import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.metadata.PromiseFloor;
-import io.kvorum.storage.space.SpaceGuard;
-import io.kvorum.storage.space.TableGuard;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.Batch;
 import io.kvorum.storage.wal.Wal;
@@ -24,134 +19,171 @@ import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import io.kvorum.version.Window;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 
 /**
- * The write path of {@link StorageEngine}, which documents each operation. It makes a key's next record from the newest one, appends it to
- * the log, and keeps it until its group commit has landed. Used on the engine's loop.
+ * The write path. Confined to the storage loop. A write takes these steps:
+ *
+ * <ol>
+ *   <li>{@link #write}, {@link #changeExpiry} or {@link #merge} computes the key's next record from its newest state, which includes
+ *       pending writes.
+ *   <li>{@link #append} hands the record to the {@link Wal}, and keeps it as pending until its group commit is durable.
+ *   <li>{@link #committed} moves the record into the {@link Store}, where reads see it, and {@link #whenDurable} calls back.
+ * </ol>
+ *
+ * <p>Reads and snapshots see only durable state, so a failed group commit has nothing to undo.
  */
-final class Appender {
+public final class Appender {
     private final StorageSettings settings;
-    private final StorageListener listener;
-    private final Store store;
     private final Wal wal;
-    private final Minter minter;
     private final HybridClock time;
+    private final EngineState state;
+    private final Store store;
+    private final Minter minter;
     private final RecordLimits limits;
-    private final SpaceGuard space;
-    private final TableGuard table;
+    private final Capacity capacity;
     private final PromiseFloor promiseFloor;
-    private final LongSupplier memoryHeldBack;
     private final Map<String, Appended> pending = new HashMap<>();
+    private Consumer<List<Record>> beforeCommit = records -> {};
 
-    /**
-     * What can refuse a write.
-     *
-     * @param table null while the records are in memory
-     * @param memoryHeldBack see {@link Snapshots#memoryHeldBack}
-     */
-    record Guards(
-            RecordLimits limits,
-            SpaceGuard space,
-            TableGuard table,
-            PromiseFloor promiseFloor,
-            LongSupplier memoryHeldBack) {}
-
-    Appender(
-            StorageSettings settings,
-            StorageListener listener,
-            Store store,
-            Wal wal,
-            Minter minter,
-            HybridClock time,
-            Guards guards) {
+    Appender(StorageSettings settings, Wal wal, HybridClock time, WriteParts parts) {
         this.settings = settings;
-        this.listener = listener;
-        this.store = store;
         this.wal = wal;
-        this.minter = minter;
         this.time = time;
-        this.limits = guards.limits();
-        this.space = guards.space();
-        this.table = guards.table();
-        this.promiseFloor = guards.promiseFloor();
-        this.memoryHeldBack = guards.memoryHeldBack();
+        this.state = parts.state();
+        this.store = parts.store();
+        this.minter = parts.minter();
+        this.limits = parts.limits();
+        this.capacity = parts.capacity();
+        this.promiseFloor = parts.promiseFloor();
     }
 
-    Appended write(
+    /**
+     * Creates a new version of a key on this replica: mints a dot and a timestamp on top of the newest state, and appends the result.
+     *
+     * @param valueOrNull null writes a tombstone
+     * @param contextOrNull the versions that the client had seen, or null if it sent no context
+     * @param attributes the metadata stored with the value
+     * @param expiryOrNull when the value expires, or null if it never does
+     * @param window the allowed timestamps. If the window is exact and the newest state is not older, that state is returned unchanged
+     * @throws KvorumException if the write was rejected and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED, TOO_MANY_SIBLINGS,
+     *     CLOCK_SKEW, TOO_LARGE, NOT_READY, KEY_RESERVED, or ID_TOO_OLD for a timestamp outside the window
+     */
+    public Appended write(
             String key,
             Value valueOrNull,
             ContextToken contextOrNull,
             Attributes attributes,
             Expiry expiryOrNull,
             Window window) {
-        space.require(wal.pendingBytes(), valueOrNull != null);
-        Record held = newest(key);
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        limits.requireUnreserved(before);
-        if (window.isExact() && before.maxTimestamp().compareTo(window.from()) >= 0) {
-            // A later write has arrived since the coordinator chose the timestamp, and has replaced this one.
-            return asItIs(pending.get(key), held);
-        }
-        HybridTimestamp floor = HybridTimestamp.ZERO;
-        VectorClock covered = null;
-        if (contextOrNull != null) {
-            floor = contextOrNull.timestamp();
-            covered = contextOrNull.clock();
-            limits.requireNoSkew("The context token's timestamp", floor, before, time);
-            minter.renewIfForgotten(covered, listener::notice);
-        }
-        time.observe(window.from());
-        floor = floor.max(window.from());
-        HybridTimestamp timestamp = window.isExact() ? window.from() : time.tick(floor.max(before.maxTimestamp()));
-        window.requireOpenAt(timestamp);
-        Dot dot = minter.mint();
-        Attributes beside = expiryOrNull == null ? attributes : expiryOrNull.beside(attributes, time.millis());
-        Versioned after = before.write(dot, timestamp, covered, valueOrNull, beside, settings.policy());
-        limits.requireFewSiblings(key, before, after);
-        return append(Record.of(key, after), held);
+        state.requireOpen();
+        return capacity.explainingRefusal(() -> {
+            capacity.requireDiskSpace(() -> valueOrNull != null);
+            Record held = newest(key);
+            Versioned before = held == null ? Versioned.empty() : held.versioned();
+            limits.requireUnreserved(before);
+            if (window.isExact() && before.maxTimestamp().compareTo(window.from()) >= 0) {
+                // A later write has arrived since the coordinator chose the timestamp, and has replaced this one.
+                return asItIs(pending.get(key), held);
+            }
+            HybridTimestamp floor = HybridTimestamp.ZERO;
+            VectorClock covered = null;
+            if (contextOrNull != null) {
+                floor = contextOrNull.timestamp();
+                covered = contextOrNull.clock();
+                limits.requireNoSkew("The context token's timestamp", floor, before);
+                minter.renewIfForgotten(covered);
+            }
+            time.observe(window.from());
+            floor = floor.max(window.from());
+            HybridTimestamp timestamp = window.isExact() ? window.from() : time.tick(floor.max(before.maxTimestamp()));
+            window.requireOpenAt(timestamp);
+            Dot dot = minter.mint();
+            Attributes beside = expiryOrNull == null ? attributes : expiryOrNull.beside(attributes, time.millis());
+            Versioned after = before.write(dot, timestamp, covered, valueOrNull, beside, settings.policy());
+            limits.requireFewSiblings(key, before, after);
+            return append(Record.of(key, after), held);
+        });
     }
 
-    Appended changeExpiry(
+    /**
+     * Writes an existing value again with a different expiry.
+     *
+     * <p>A concurrent write must win, wherever it is minted, because it brings a new value while this write repeats an old one. The
+     * timestamp is therefore older than any write that may be in progress: it is the value's own, unless that is so old that tombstones of
+     * the same age may soon be purged. A value that has been replaced meanwhile stays replaced, as if this change had come just before.
+     *
+     * @param repeated the dot of the write that created the value
+     * @param context the context that was read with the value
+     */
+    public Appended changeExpiry(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry) {
-        space.require(wal.pendingBytes(), true);
-        Record held = newest(key);
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        limits.requireUnreserved(before);
-        if (before.hasReplaced(repeated)) {
-            return asItIs(pending.get(key), held);
-        }
-        limits.requireNoSkew("The value's timestamp", context.timestamp(), before, time);
-        minter.renewIfForgotten(context.clock(), listener::notice);
-        HybridTimestamp recent = HybridTimestamp.ofMillis(Math.max(0, time.millis() - 2 * settings.maxSkewMillis()));
-        boolean sameTimestamp = context.timestamp().compareTo(recent) >= 0;
-        Versioned after = before.write(
-                minter.mint(),
-                sameTimestamp ? context.timestamp() : recent,
-                context.clock(),
-                value,
-                expiry.beside(attributes.afterChange(sameTimestamp), time.millis()),
-                settings.policy());
-        limits.requireFewSiblings(key, before, after);
-        return append(Record.of(key, after), held);
+        state.requireOpen();
+        return capacity.explainingRefusal(() -> {
+            capacity.requireDiskSpace(() -> true);
+            Record held = newest(key);
+            Versioned before = held == null ? Versioned.empty() : held.versioned();
+            limits.requireUnreserved(before);
+            if (before.hasReplaced(repeated)) {
+                return asItIs(pending.get(key), held);
+            }
+            limits.requireNoSkew("The value's timestamp", context.timestamp(), before);
+            minter.renewIfForgotten(context.clock());
+            HybridTimestamp recent =
+                    HybridTimestamp.ofMillis(Math.max(0, time.millis() - 2 * settings.maxSkewMillis()));
+            boolean sameTimestamp = context.timestamp().compareTo(recent) >= 0;
+            Versioned after = before.write(
+                    minter.mint(),
+                    sameTimestamp ? context.timestamp() : recent,
+                    context.clock(),
+                    value,
+                    expiry.beside(attributes.afterChange(sameTimestamp), time.millis()),
+                    settings.policy());
+            limits.requireFewSiblings(key, before, after);
+            return append(Record.of(key, after), held);
+        });
     }
 
-    Appended merge(Record incoming, boolean received, int level) {
-        limits.requireKnownForm(incoming, level);
+    /**
+     * Reconciles a record from another replica with the newest state. If nothing changes, nothing is appended, and the result has the
+     * sequence number of the pending write that holds the state.
+     *
+     * @param incoming a record whose checksum has been verified
+     * @throws KvorumException if the record was rejected and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED, CLOCK_SKEW,
+     *     TOO_LARGE, NOT_READY. KEY_RESERVED means that the record must not be acknowledged, although part of it may have been kept
+     */
+    public Appended merge(Record incoming) {
+        state.requireOpen();
+        return capacity.explainingRefusal(() -> reconcile(incoming, false));
+    }
+
+    /**
+     * Like {@link #merge}, for a record that another node hands over or has kept for this node. Any timestamp is accepted: a clock was wrong
+     * when such a record was written, and rejecting it would keep this node from ever holding its data. A promise does not block the record
+     * either, because no write is acknowledged on the strength of this call.
+     */
+    public Appended receive(Record incoming) {
+        state.requireOpen();
+        return reconcile(incoming, true);
+    }
+
+    private Appended reconcile(Record incoming, boolean received) {
+        limits.requireKnownForm(incoming);
         Appended waiting = pending.get(incoming.key());
         Record held = waiting != null ? waiting.record() : store.get(incoming.key());
         Versioned before = held == null ? Versioned.empty() : held.versioned();
         HybridTimestamp timestamp = incoming.versioned().latest();
         if (!received) {
-            limits.requireNoSkewOfMember("The record's timestamp", timestamp, before, time);
+            limits.requireNoSkewOfMember("The record's timestamp", timestamp, before);
         }
         if (!received
                 && settings.policy() == ConflictPolicy.LWW
                 && Acceptor.mayUndoPurge(before, incoming.versioned(), promiseFloor.millis())) {
             throw RecordLimits.belowFloor(promiseFloor.millis());
         }
-        minter.renewIfForgotten(incoming.versioned().context(), listener::notice);
+        minter.renewIfForgotten(incoming.versioned().context());
         time.observe(timestamp);
         if (received || !limits.isReserved(before)) {
             return keep(incoming, before.merge(incoming.versioned(), settings.policy()), waiting, held);
@@ -169,40 +201,8 @@ final class Appender {
         if (merged.equals(before)) {
             return asItIs(waiting, held != null ? held : incoming);
         }
-        space.require(wal.pendingBytes(), () -> RecordLimits.addsValue(before, merged));
+        capacity.requireDiskSpace(() -> RecordLimits.addsValue(before, merged));
         return append(merged.equals(incoming.versioned()) ? incoming : Record.of(incoming.key(), merged), held);
-    }
-
-    PendingVote vote(Step step, long wallMillis, int level) {
-        if (step.isRead()) {
-            return new PendingVote(Vote.yes(store.get(step.key()), wallMillis), 0);
-        }
-        Record held = newest(step.key());
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        Versioned written = step.record() == null ? null : step.record().versioned();
-        if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
-        }
-        if (step.isCombined() && !Acceptor.mayCombine(before, written, step.base(), wallMillis)) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
-        }
-        long floor = promiseFloor.millis();
-        if (Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)) {
-            return new PendingVote(Vote.overtakenBy(HybridTimestamp.ofMillis(floor + 1)), 0);
-        }
-        Versioned after =
-                written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
-        Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
-        limits.requireKnownForm(record, level);
-        // A round has to exceed the floor, even one from a time when all clocks were wrong.
-        if (after.promised().millis() > floor + 1) {
-            limits.requireNoSkewOfMember("The Paxos round's timestamp", after.promised(), before, time);
-        }
-        space.require(wal.pendingBytes(), RecordLimits.addsValueInRound(before, after));
-        minter.renewIfForgotten(after.context(), listener::notice);
-        long sequence = append(record, held).sequence();
-        return new PendingVote(
-                written == null ? Vote.promised(held, wallMillis, floor) : Vote.yes(null, wallMillis), sequence);
     }
 
     private static Appended asItIs(Appended waiting, Record held) {
@@ -214,24 +214,40 @@ final class Appender {
         return waiting != null ? waiting.record() : store.get(key);
     }
 
-    private Appended append(Record record, Record heldOrNull) {
-        if (table != null) {
-            table.requireRoom();
-        }
-        long heapBytes = limits.requireRoom(
-                record, heldOrNull, store.recordMemory(), memoryHeldBack.getAsLong(), wal.pendingMemory());
-        Appended appended = new Appended(record, wal.append(record, heapBytes));
+    Appended append(Record record, Record heldOrNull) {
+        Appended appended = new Appended(record, wal.append(record, capacity.admit(record, heldOrNull)));
         pending.put(record.key(), appended);
         wal.flushSoon();
         return appended;
     }
 
-    boolean isPending(String key) {
+    /** Whether a write of the key is waiting for its group commit. */
+    public boolean isPending(String key) {
         return pending.containsKey(key);
+    }
+
+    /**
+     * Calls back once all writes up to a sequence number are as durable as the fsync policy promises, at once if the outcome is known.
+     *
+     * @param sequence from {@link Appended}; 0 is always durable
+     * @param done receives null, or a {@link KvorumException}: DISK_FULL if the write was dropped, OUTCOME_UNKNOWN if the disk failed
+     */
+    public void whenDurable(long sequence, Consumer<Throwable> done) {
+        if (sequence == 0) {
+            done.accept(null);
+        } else {
+            wal.whenDurable(sequence, done);
+        }
+    }
+
+    /** Sets an observer that sees the records of each group commit while the store still holds the records that they replace. */
+    public void beforeCommit(Consumer<List<Record>> observer) {
+        beforeCommit = observer;
     }
 
     /** Makes the records of a durable batch the state that reads see. */
     void committed(Batch batch) {
+        beforeCommit.accept(batch.records());
         store.putAll(batch.records());
         long sequence = batch.firstSequence();
         for (Record record : batch.records()) {
@@ -244,7 +260,7 @@ final class Appender {
         }
     }
 
-    /** The log has given up all that was not committed. */
+    /** Discards the pending writes, after the log has dropped everything that was not committed. */
     void dropPending() {
         pending.clear();
     }

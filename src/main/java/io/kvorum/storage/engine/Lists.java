@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * one; the first, for which the index is made, takes many. Short lists that have queued up share a step: at one list for each pause,
  * a queue would never empty while clients keep listing. Used on the owner's loop.
  */
-final class Lists {
+public final class Lists {
     private static final int MAX_WAITING = 1_000;
     /** Tasks that follow at once would run before the loop looks at its sockets again. */
     private static final int PAUSE_MILLIS = 1;
@@ -41,7 +41,7 @@ final class Lists {
      * @param list yields null until it is done
      * @throws KvorumException OVERLOADED when too many wait
      */
-    void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
+    public void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
         if (waiting.size() == MAX_WAITING) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,

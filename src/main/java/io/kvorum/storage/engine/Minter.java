@@ -1,10 +1,11 @@
 package io.kvorum.storage.engine;
 
 import io.kvorum.port.Entropy;
+import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.metadata.Identity;
+import io.kvorum.storage.recovery.Recovery;
 import io.kvorum.version.Dot;
 import io.kvorum.version.VectorClock;
-import java.util.function.Consumer;
 
 /**
  * Hands out dots. The counter is shared by all keys and only rises, so a dot is never used twice; whenever this node may
@@ -13,14 +14,16 @@ import java.util.function.Consumer;
 final class Minter {
     private final String nodeId;
     private final Entropy entropy;
+    private final StorageListener listener;
     private String actor;
     private long counter;
 
-    Minter(String nodeId, Entropy entropy, String actor, long counter) {
+    Minter(String nodeId, Entropy entropy, StorageListener listener, Recovery.Recovered recovered) {
         this.nodeId = nodeId;
         this.entropy = entropy;
-        this.actor = actor;
-        this.counter = counter;
+        this.listener = listener;
+        this.actor = recovered.identity().actor();
+        this.counter = recovered.counter();
     }
 
     Dot mint() {
@@ -35,14 +38,11 @@ final class Minter {
     /**
      * Becomes another actor when somebody has seen dots of this one that it does not remember: counting on would give the
      * same dot to two writes.
-     *
-     * @param notices hears what an operator should know
      */
-    void renewIfForgotten(VectorClock seen, Consumer<String> notices) {
-        long counterSeen = seen.get(actor);
-        if (counterSeen > counter) {
+    void renewIfForgotten(VectorClock seen) {
+        if (seen.get(actor) > counter) {
             renew();
-            notices.accept("The data directory may have been restored from an older copy: it is missing one of this"
+            listener.notice("The data directory may have been restored from an older copy: it is missing one of this"
                     + " node's earlier writes, which other nodes have seen. No action is needed");
         }
     }

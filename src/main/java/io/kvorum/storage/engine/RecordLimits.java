@@ -26,18 +26,22 @@ final class RecordLimits {
     private final StorageSettings settings;
     private final StorageListener listener;
     private final Clock clock;
+    private final HybridClock time;
+    private final Metadata metadata;
 
-    RecordLimits(StorageSettings settings, StorageListener listener, Clock clock) {
+    RecordLimits(StorageSettings settings, StorageListener listener, Clock clock, HybridClock time, Metadata metadata) {
         this.settings = settings;
         this.listener = listener;
         this.clock = clock;
+        this.time = time;
+        this.metadata = metadata;
     }
 
     /**
      * CLOCK_SKEW when the timestamp is too far ahead of the wall clock: one bad clock must not win for ever. What replaces a
      * state from when this node's own clock was wrong has to be later than that, and passes.
      */
-    void requireNoSkew(String what, HybridTimestamp timestamp, Versioned held, HybridClock time) {
+    void requireNoSkew(String what, HybridTimestamp timestamp, Versioned held) {
         if (timestamp.millis() <= held.latest().millis() + 1) {
             return;
         }
@@ -57,21 +61,19 @@ final class RecordLimits {
      * The same for what another member sends. While all clocks agree, such a timestamp was left by one that has been set right since, or
      * exceeds such a one. To refuse it would keep the replicas of its key apart, and its rounds without a majority, until that time has come.
      */
-    void requireNoSkewOfMember(String what, HybridTimestamp timestamp, Versioned held, HybridClock time) {
+    void requireNoSkewOfMember(String what, HybridTimestamp timestamp, Versioned held) {
         if (time.aheadMillis(timestamp) > settings.maxSkewMillis() && !clock.allMembersAgree()) {
-            requireNoSkew(what, timestamp, held, time);
+            requireNoSkew(what, timestamp, held);
         }
     }
 
     /**
      * NOT_READY when the record has a form that the directory's files may not have yet: an older build, started on them, would take its
      * line for damage. The directory is raised as soon as the node has heard that the others use such forms.
-     *
-     * @param level of the directory
      */
-    void requireKnownForm(Record record, int level) {
+    void requireKnownForm(Record record) {
         int needed = record.versioned().level().number();
-        if (needed > level) {
+        if (needed > metadata.level()) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
                     "Node " + settings.nodeId() + " cannot accept this write until it has confirmed that all members"

@@ -3,17 +3,18 @@ package io.kvorum.storage.engine;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncFailedException;
 import io.kvorum.storage.StorageListener;
+import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.recovery.Recovery;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.snapshot.SnapshotResult;
 import io.kvorum.storage.snapshot.SnapshotRun;
+import io.kvorum.storage.space.SpaceGuard;
 import io.kvorum.storage.table.RecordMemory;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.Wal;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 
 /**
  * The snapshots of one store: one at a time, and none when nothing changed. Used on the owner's loop.
@@ -25,7 +26,8 @@ import java.util.function.Supplier;
  * <p>It is due earlier where the disk is short of room: only a snapshot shortens the log, and it has to fit beside the one before.
  * And when much was removed: a start after a crash would bring it back, and others may have taken its place in memory.
  */
-final class Snapshots {
+public final class Snapshots {
+    static final long RETRY_MILLIS = 10_000;
     /** An eighth of the store. */
     private static final int MAX_REMOVED = 8;
     /** Each snapshot begins a segment with a megabyte of padding, which is this part of the default length. Smaller changes wait. */
@@ -35,9 +37,10 @@ final class Snapshots {
     private final Store store;
     private final RecordMemory memory;
     private final Wal wal;
-    private final LongPredicate lacksRoomFor;
+    private final SpaceGuard space;
     private final StorageListener listener;
-    private final Supplier<SnapshotRun> runs;
+    private final StoragePorts ports;
+    private final EngineState state;
     private long coveredCommit;
     /** Written since the snapshot in place was begun. */
     private long logBytes;
@@ -55,27 +58,26 @@ final class Snapshots {
     /** The one that is being taken, null when there is none. */
     private SnapshotRun run;
 
-    /**
-     * @param lacksRoomFor whether the disk would refuse writes if it had so many bytes less
-     * @param recovered says what the snapshot in place contains, and how long the log behind it is
-     * @param runs makes the next one, which is not started yet
-     */
+    private boolean isTakingUrgent;
+
     Snapshots(
+            StoragePorts ports,
             StorageSettings settings,
-            Wal wal,
-            LongPredicate lacksRoomFor,
             StorageListener listener,
             Recovery.Recovered recovered,
-            Supplier<SnapshotRun> runs) {
+            EngineState state,
+            Wal wal,
+            SpaceGuard space) {
         this.settings = settings;
         this.store = recovered.store();
         this.memory = store.recordMemory();
         this.wal = wal;
-        this.lacksRoomFor = lacksRoomFor;
+        this.space = space;
         this.listener = listener;
         this.coveredCommit = recovered.snapshotCommit();
         this.logBytes = recovered.logBytes();
-        this.runs = runs;
+        this.ports = ports;
+        this.state = state;
     }
 
     /** A batch of so many bytes is in the log. */
@@ -84,7 +86,7 @@ final class Snapshots {
     }
 
     /** Whether anything was committed that the last snapshot may lack, or removed that it may have. */
-    boolean isAnythingNew() {
+    private boolean isAnythingNew() {
         return wal.lastCommit() != coveredCommit || removedBytes() > 0;
     }
 
@@ -107,7 +109,7 @@ final class Snapshots {
      * the others would leave to a start, or earlier if a snapshot costs little beside what it frees. For a store on disk it is after
      * each segment of log, which bounds what a start has to replay, and earlier when the log takes the last of the room.
      */
-    boolean isOneUrgent() {
+    private boolean isOneUrgent() {
         if (settings.engine() == EngineType.DISK) {
             boolean freesRoom = logBytes >= settings.segmentBytes() / MIN_PART_OF_SEGMENT && isRoomRunningOut();
             return (logBytes >= settings.segmentBytes() || freesRoom) && isAnythingNew();
@@ -118,9 +120,33 @@ final class Snapshots {
         return twiceRemoved > excess && (twiceRemoved - excess >= free || twiceRemoved >= memory.memory());
     }
 
-    /** Whether the snapshot in place lacks all that had been removed when {@link Store#removedBytes} was this. */
-    boolean coversRemovals(long removedBytes) {
-        return removedBytes <= coveredRemovedBytes;
+    /** Starts a snapshot if one is urgent. It begins in a later turn of the loop, because the caller may be in the middle of a commit. */
+    void storeChanged() {
+        if (!isTakingUrgent && isOneUrgent()) {
+            isTakingUrgent = true;
+            ports.scheduler().after(0, this::takeUrgent);
+        }
+    }
+
+    private void takeUrgent() {
+        isTakingUrgent = state.isOpen() && isOneUrgent();
+        if (isTakingUrgent) {
+            // Check again afterwards, because a snapshot does not cover records that are removed while it is written.
+            take(taken -> ports.scheduler().after(0, this::takeUrgent), this::urgentFailed);
+        }
+    }
+
+    private void urgentFailed(Throwable cause) {
+        listener.snapshotFailed();
+        listener.notice("The snapshot failed and will be retried. Until a snapshot succeeds, the node cannot trim the"
+                + " write-ahead log or reclaim memory from deleted keys. Cause: " + cause.getMessage());
+        ports.scheduler().after(RETRY_MILLIS, this::takeUrgent);
+    }
+
+    /** Returns a check that becomes true once no crash can undo any of the removals made before this call. */
+    public BooleanSupplier removalsAreDurable() {
+        long removed = store.removedBytes();
+        return () -> removed <= coveredRemovedBytes;
     }
 
     private boolean isOneDue() {
@@ -131,16 +157,16 @@ final class Snapshots {
 
     /** Whether a snapshot might not fit any more when the log has grown by as much again as since the last. */
     private boolean isRoomRunningOut() {
-        return lacksRoomFor.test(SnapshotContent.bytes(store) + logBytes);
+        return space.lacksRoomFor(SnapshotContent.bytes(store) + logBytes);
     }
 
-    /** Says so to who asks at regular times, when no snapshot is due. */
-    boolean skip(Consumer<SnapshotResult> done) {
-        boolean skips = run == null && !isOneDue();
-        if (skips) {
+    /** Like {@link #take}, but skips the snapshot unless one is due. For callers that run on a timer. */
+    public void shortenLog(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
+        if (state.isOpen() && run == null && !isOneDue()) {
             skipped(done);
+        } else {
+            take(done, failed);
         }
-        return skips;
     }
 
     private void skipped(Consumer<SnapshotResult> done) {
@@ -148,8 +174,17 @@ final class Snapshots {
         done.accept(new SnapshotResult(true, 0, 0, coveredCommit));
     }
 
-    /** See {@link StorageEngine#snapshot}. */
-    void take(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
+    /**
+     * Takes a snapshot, so that the log can be shortened. Joins the snapshot in progress, if any, and writes none if nothing has changed.
+     *
+     * @param failed called if the snapshot fails; the previous snapshot then stays in use and the log is kept
+     */
+    public void take(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
+        state.ifOpen(() -> begin(done, failed), failed);
+    }
+
+    /** Like {@link #take}, but also works while the engine is closing. */
+    void begin(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
         SnapshotRun.Listener waiting = new SnapshotRun.Listener(done, failed);
         if (run != null) {
             run.join(waiting);
@@ -159,7 +194,7 @@ final class Snapshots {
             skipped(done);
             return;
         }
-        run = runs.get();
+        run = new SnapshotRun(ports, settings, store, wal, listener::notice);
         coveredBytes = logBytes;
         removedBytesBefore = store.removedBytes();
         removedMemoryBefore = memory.removedMemory();

@@ -2,7 +2,6 @@ package io.kvorum.storage.metadata;
 
 import io.kvorum.port.Clock;
 import io.kvorum.port.Disk;
-import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -55,7 +54,7 @@ public final class PromiseFloor {
     /**
      * Refuses rounds up to this time from now on.
      *
-     * @param done as of {@link StorageEngine#replaceFile}; after a success a start does not forget it
+     * @param done as of {@link SmallFiles#replace}; after a success a start does not forget it
      */
     public void raise(long to, Consumer<Throwable> done) {
         if (to <= durableMillis) {

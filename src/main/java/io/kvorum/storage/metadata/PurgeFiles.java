@@ -1,7 +1,6 @@
 package io.kvorum.storage.metadata;
 
 import io.kvorum.port.Disk;
-import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -53,7 +52,7 @@ public final class PurgeFiles {
         return own.join(new PurgeHorizon(own.sinceMillis(), 0, floor.millis()));
     }
 
-    /** Notes that tombstones up to this time may be purged; {@code done} is as of {@link StorageEngine#replaceFile}. */
+    /** Notes that tombstones up to this time may be purged; {@code done} is as of {@link SmallFiles#replace}. */
     public void raise(long millis, Consumer<Throwable> done) {
         inherit(new PurgeHorizon(own.sinceMillis(), millis, 0));
         save(done);
@@ -64,7 +63,7 @@ public final class PurgeFiles {
         own = own.join(other);
     }
 
-    /** Writes the file unless it is up to date; {@code done} is as of {@link StorageEngine#replaceFile}. */
+    /** Writes the file unless it is up to date; {@code done} is as of {@link SmallFiles#replace}. */
     public void save(Consumer<Throwable> done) {
         PurgeHorizon written = own;
         if (written.equals(durable)) {

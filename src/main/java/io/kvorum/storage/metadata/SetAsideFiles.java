@@ -2,7 +2,6 @@ package io.kvorum.storage.metadata;
 
 import io.kvorum.port.Disk;
 import io.kvorum.storage.StoragePorts;
-import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.version.Record;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,7 +34,7 @@ public final class SetAsideFiles {
         return NAME.matcher(name).matches();
     }
 
-    /** Saves these records for the operator; {@code done} is as of {@link StorageEngine#replaceFile}. */
+    /** Saves these records for the operator; {@code done} is as of {@link SmallFiles#replace}. */
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";

@@ -6,7 +6,6 @@ import io.kvorum.port.Background;
 import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.storage.FsyncFailedException;
-import io.kvorum.storage.engine.StorageEngine;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -31,7 +30,7 @@ public final class SmallFiles {
     /**
      * Replaces a file atomically.
      *
-     * @param done as of {@link StorageEngine#replaceFile}
+     * @param done as of {@link SmallFiles#replace}
      */
     public void replace(String name, byte[] content, Consumer<Throwable> done) {
         change(name, () -> Durable.replace(disk, name, content), done);
@@ -40,7 +39,7 @@ public final class SmallFiles {
     /**
      * Removes the {@link LossMark}.
      *
-     * @param done as of {@link StorageEngine#replaceFile}
+     * @param done as of {@link SmallFiles#replace}
      */
     public void removeLossMark(Consumer<Throwable> done) {
         change(LossMark.FILE, () -> LossMark.remove(disk), done);

@@ -17,6 +17,7 @@ import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
+import io.kvorum.version.Window;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,7 +30,7 @@ class ChangeExpiryTest {
         StorageSettings settings = StorageRig.with(policy, FsyncPolicy.ALWAYS, 1 << 20, 0, false);
         StorageRig rig =
                 StorageRig.start(new FaultyDisk(), settings, new Journal()).opened();
-        rig.engine.write("k", Value.text("old"), null, MARKED, Expiry.after(1_000));
+        rig.engine.appender().write("k", Value.text("old"), null, MARKED, Expiry.after(1_000), Window.ANY);
         rig.settle();
         rig.clock.advanceMillis(3_600_000);
         return rig;
@@ -37,8 +38,9 @@ class ChangeExpiryTest {
 
     private static Versioned change(StorageRig rig, Versioned seen, Expiry expiry) {
         Sibling only = seen.values().get(0);
-        Appended changed = rig.engine.changeExpiry(
-                "k", only.value(), only.attributes(), only.dot(), ContextToken.of(seen), expiry);
+        Appended changed = rig.engine
+                .appender()
+                .changeExpiry("k", only.value(), only.attributes(), only.dot(), ContextToken.of(seen), expiry);
         rig.settle();
         assertThat(rig.held("k")).isEqualTo(changed.record());
         return changed.record().versioned();
@@ -69,7 +71,7 @@ class ChangeExpiryTest {
     void a_value_that_was_replaced_since_it_was_read_does_not_come_back(ConflictPolicy policy) {
         StorageRig rig = holding(policy);
         Versioned seen = rig.held("k").versioned();
-        rig.engine.write("k", Value.text("new"), ContextToken.of(seen));
+        rig.write("k", Value.text("new"), ContextToken.of(seen));
 
         assertThat(change(rig, seen, Expiry.after(5_000)).values())
                 .extracting(sibling -> sibling.value().asText())

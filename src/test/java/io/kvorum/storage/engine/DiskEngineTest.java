@@ -86,7 +86,7 @@ class DiskEngineTest {
             StorageRig rig = StorageRig.start(failing, ON_DISK, promises);
             for (int i = 0; i < 9 && !failing.isOff(); i++) {
                 if (i % 4 == 3) {
-                    rig.engine.snapshot(done -> {}, failure -> {});
+                    rig.engine.snapshots().take(done -> {}, failure -> {});
                 }
                 rig.put("k" + i % 5, i == 6 ? null : "v" + i);
             }
@@ -162,7 +162,7 @@ class DiskEngineTest {
         StorageRig again = rig.restart(disk).opened();
 
         assertThat(again.tables.latest().rowsRead()).isEqualTo(4);
-        assertThat(again.engine.keyCount()).isEqualTo(50);
+        assertThat(again.engine.store().liveKeys()).isEqualTo(50);
         assertThat(again.engine.actor()).isEqualTo(rig.engine.actor());
         assertThat(disk.files().get(SnapshotWriter.FILE))
                 .asString(StandardCharsets.UTF_8)
@@ -331,9 +331,9 @@ class DiskEngineTest {
 
             StorageRig rig = start(failing.afterPowerLoss(random), ON_DISK).opened();
 
-            assertThat(rig.engine.keyCount()).isGreaterThanOrEqualTo(9);
+            assertThat(rig.engine.store().liveKeys()).isGreaterThanOrEqualTo(9);
             if (rig.held("k3") == null) {
-                assertThat(rig.engine.lostRecords()).isTrue();
+                assertThat(rig.engine.metadata().lostRecords()).isTrue();
                 assertThat(rig.disk.files().values()).contains(damaged);
             }
         }
@@ -394,7 +394,8 @@ class DiskEngineTest {
         assertThat(rig.restartWith(disk.files(), TABLE, old).refused()).hasMessageContaining("older");
         disk.delete(TABLE);
         assertThat(rig.restart(disk).refused()).hasMessageContainingAll("missing", "--salvage");
-        assertThat(start(disk, SALVAGING).opened().engine.lostRecords()).isTrue();
+        assertThat(start(disk, SALVAGING).opened().engine.metadata().lostRecords())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -421,7 +422,7 @@ class DiskEngineTest {
         StorageRig again =
                 start(disk.afterPowerLoss(() -> false), ON_DISK.with(engine)).opened();
         assertThat(Journal.held(again.engine)).isEqualTo(held);
-        assertThat(again.engine.lostRecords()).isTrue();
+        assertThat(again.engine.metadata().lostRecords()).isTrue();
     }
 
     @Test
@@ -431,7 +432,7 @@ class DiskEngineTest {
         StorageRig rig = start(disk, SALVAGING).opened();
 
         journal.checkAgainst(rig.engine);
-        assertThat(rig.engine.lostRecords()).isFalse();
+        assertThat(rig.engine.metadata().lostRecords()).isFalse();
         assertThat(disk.list()).contains(TABLE);
     }
 }

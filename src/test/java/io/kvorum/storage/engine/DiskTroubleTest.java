@@ -46,7 +46,7 @@ class DiskTroubleTest {
         assertThat(rig.put("a", "x".repeat(2_000))).isNull();
         assertThat(code(rig.put("b", "1"))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(rig.value("a")).hasSize(2_000);
-        assertThat(rig.engine.merge(rig.held("a")).sequence())
+        assertThat(rig.engine.appender().merge(rig.held("a")).sequence())
                 .as("a merge that changes nothing")
                 .isZero();
     }
@@ -138,15 +138,15 @@ class DiskTroubleTest {
             appended.add(rig.append("a", "does not fit".repeat(100)));
             appended.add(rig.append("a", "on top of it"));
             appended.add(rig.append("b", "beside it"));
-            appended.forEach(one -> rig.engine.whenDurable(one.sequence(), outcomes::add));
+            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), outcomes::add));
             rig.settle();
             assertThat(outcomes).hasSize(3).allMatch(outcome -> code(outcome) == FailureCode.DISK_FULL);
             List<Throwable> late = new ArrayList<>();
-            appended.forEach(one -> rig.engine.whenDurable(one.sequence(), late::add));
+            appended.forEach(one -> rig.engine.appender().whenDurable(one.sequence(), late::add));
             assertThat(late).isEqualTo(outcomes);
             assertThat(rig.value("a")).isEqualTo("before");
-            assertThat(rig.engine.isPending("a")).isFalse();
-            assertThat(rig.engine.isPending("b")).isFalse();
+            assertThat(rig.engine.appender().isPending("a")).isFalse();
+            assertThat(rig.engine.appender().isPending("b")).isFalse();
             assertThat(rig.engine.actor()).isNotEqualTo(actor);
             actor = rig.engine.actor();
 
@@ -302,15 +302,15 @@ class DiskTroubleTest {
         List<Throwable> outcomes = new ArrayList<>();
         Appended flying = rig.append("a", "2");
         Appended queued = rig.append("b", "3");
-        rig.engine.whenDurable(flying.sequence(), outcomes::add);
-        rig.engine.whenDurable(queued.sequence(), outcomes::add);
+        rig.engine.appender().whenDurable(flying.sequence(), outcomes::add);
+        rig.engine.appender().whenDurable(queued.sequence(), outcomes::add);
         rig.settle();
         assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.fatal).hasMessageContaining("wal-1.ndjson");
         assertThat(rig.value("a")).isEqualTo("1");
         // Also when the disk claims to work again: that fsync would lie.
         disk.failSyncsOf(name -> false);
-        assertThatThrownBy(() -> rig.engine.write("c", Value.text("4"), null))
+        assertThatThrownBy(() -> rig.write("c", Value.text("4"), null))
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
         assertThat(rig.close()).isSameAs(rig.fatal);
@@ -413,15 +413,15 @@ class DiskTroubleTest {
             StorageRig rig = StorageRig.start(fresh);
             rig.put("a", "1");
             List<Throwable> outcomes = new ArrayList<>();
-            rig.engine.replaceFile("cluster.json", new byte[] {1}, outcomes::add);
+            rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcomes::add);
             rig.settle();
             assertThat(outcomes).containsOnlyNulls();
             fresh.failSyncsOf(failing::equals);
-            rig.engine.replaceFile("cluster.json", new byte[] {2}, outcomes::add);
+            rig.engine.metadata().replaceFile("cluster.json", new byte[] {2}, outcomes::add);
             rig.settle();
             assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
             assertThat(rig.fatal).isNotNull();
-            rig.engine.replaceFile("cluster.json", new byte[] {3}, outcomes::add);
+            rig.engine.metadata().replaceFile("cluster.json", new byte[] {3}, outcomes::add);
             assertThat(code(outcomes.get(2))).isEqualTo(FailureCode.NOT_READY);
             assertThat(fresh.files().get("cluster.json")).isNotEqualTo(new byte[] {3});
         }
@@ -431,10 +431,10 @@ class DiskTroubleTest {
     void a_file_beside_the_log_that_finds_the_disk_full_leaves_the_old_one_and_the_store_goes_on() {
         StorageRig rig = StorageRig.start(disk);
         List<Throwable> outcomes = new ArrayList<>();
-        rig.engine.replaceFile("cluster.json", new byte[] {1}, outcomes::add);
+        rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcomes::add);
         rig.settle();
         disk.limitTo(disk.used() + 50);
-        rig.engine.replaceFile("cluster.json", new byte[60], outcomes::add);
+        rig.engine.metadata().replaceFile("cluster.json", new byte[60], outcomes::add);
         rig.settle();
         assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(disk.files().get("cluster.json")).isEqualTo(new byte[] {1});
@@ -448,8 +448,8 @@ class DiskTroubleTest {
         rig.put("a", "1");
         disk.failSyncsOf("cluster.json.tmp"::equals);
         List<String> events = new ArrayList<>();
-        rig.engine.replaceFile("cluster.json", new byte[] {1}, outcome -> events.add("list"));
-        rig.engine.snapshot(done -> events.add("snapshot"), failure -> events.add("no snapshot"));
+        rig.engine.metadata().replaceFile("cluster.json", new byte[] {1}, outcome -> events.add("list"));
+        rig.engine.snapshots().take(done -> events.add("snapshot"), failure -> events.add("no snapshot"));
         rig.settle();
         assertThat(events).containsExactly("no snapshot", "list");
         assertThat(disk.files()).doesNotContainKey(SnapshotWriter.FILE);

@@ -43,7 +43,7 @@ class MemoryTroubleTest {
         assertThat(code(rig.put("one more", "v"))).isEqualTo(FailureCode.MEMORY_FULL);
         assertThat(code(rig.put("k0", VALUE + VALUE))).isEqualTo(FailureCode.MEMORY_FULL);
         try {
-            rig.engine.merge(Versions.first("from elsewhere", "node2@1", 1, VALUE));
+            rig.engine.appender().merge(Versions.first("from elsewhere", "node2@1", 1, VALUE));
             assertThat(false).as("a record from elsewhere is refused").isTrue();
         } catch (KvorumException refused) {
             assertThat(refused.code()).isEqualTo(FailureCode.MEMORY_FULL);
@@ -64,9 +64,9 @@ class MemoryTroubleTest {
         StorageRig rig = StorageRig.start(disk, StorageRig.small(LIMIT, 0), new Journal())
                 .opened();
         fill(rig);
-        int held = rig.engine.recordCount();
+        int held = rig.engine.store().size();
         assertThat(code(rig.put("unknown", null))).isEqualTo(FailureCode.MEMORY_FULL);
-        assertThat(rig.engine.recordCount()).isEqualTo(held);
+        assertThat(rig.engine.store().size()).isEqualTo(held);
         assertThat(rig.put("k0", null)).as("a key that it holds").isNull();
         assertThat(rig.put("k0", null)).as("and once more").isNull();
     }
@@ -77,7 +77,7 @@ class MemoryTroubleTest {
                 .opened();
         int keys = fill(rig);
         StorageRig restarted = rig.restart(disk.afterKill()).opened();
-        assertThat(restarted.engine.keyCount()).isEqualTo(keys);
+        assertThat(restarted.engine.store().liveKeys()).isEqualTo(keys);
         assertThat(code(restarted.put("one more", "v"))).isEqualTo(FailureCode.MEMORY_FULL);
     }
 
@@ -102,11 +102,13 @@ class MemoryTroubleTest {
         int taken = fillQueue(rig, VALUE);
         assertThat(taken).isBetween(10, 50);
         Record foreign = Versions.first("from elsewhere", "node2@1", 1, VALUE);
-        assertThat(code(catchThrowable(() -> rig.engine.merge(foreign)))).isEqualTo(FailureCode.OVERLOADED);
-        assertThat(code(catchThrowable(() -> rig.engine.receive(foreign)))).isEqualTo(FailureCode.OVERLOADED);
+        assertThat(code(catchThrowable(() -> rig.engine.appender().merge(foreign))))
+                .isEqualTo(FailureCode.OVERLOADED);
+        assertThat(code(catchThrowable(() -> rig.engine.appender().receive(foreign))))
+                .isEqualTo(FailureCode.OVERLOADED);
 
         rig.settle();
-        assertThat(rig.engine.keyCount()).isEqualTo(taken);
+        assertThat(rig.engine.store().liveKeys()).isEqualTo(taken);
         assertThat(rig.put("k" + taken, VALUE)).as("when the disk goes on").isNull();
     }
 

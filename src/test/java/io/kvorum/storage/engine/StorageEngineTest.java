@@ -16,6 +16,7 @@ import io.kvorum.testing.InlineBackground;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.SeededEntropy;
+import io.kvorum.version.Attributes;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;
@@ -26,6 +27,7 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
+import io.kvorum.version.Window;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +79,7 @@ class StorageEngineTest {
     void nobody_is_told_durable_before_the_fsync() {
         List<String> events = new ArrayList<>();
         Appended appended = rig.append("k", "1");
-        rig.engine.whenDurable(appended.sequence(), failure -> events.add("durable"));
+        rig.engine.appender().whenDurable(appended.sequence(), failure -> events.add("durable"));
         assertThat(events).isEmpty();
         FaultyDisk crashed = disk.afterPowerLoss(() -> false);
         assertThat(StorageRig.start(crashed).value("k")).isNull();
@@ -143,26 +145,26 @@ class StorageEngineTest {
         Appended appended = rig.append("k", "1", new ContextToken(clock, near));
         assertThat(appended.record().versioned().maxTimestamp()).isGreaterThan(near);
         HybridTimestamp far = HybridTimestamp.ofMillis(rig.clock.wallMillis() + 10_001);
-        assertRefused(FailureCode.CLOCK_SKEW, () -> rig.engine.write("k", null, new ContextToken(clock, far)));
+        assertRefused(FailureCode.CLOCK_SKEW, () -> rig.write("k", null, new ContextToken(clock, far)));
     }
 
     @Test
     void a_delete_leaves_a_tombstone_that_is_no_key() {
         rig.put("k", "1");
         rig.put("never", null);
-        assertThat(rig.engine.keyCount()).isEqualTo(1);
+        assertThat(rig.engine.store().liveKeys()).isEqualTo(1);
         rig.put("k", null);
-        assertThat(rig.engine.keyCount()).isZero();
-        assertThat(rig.engine.recordCount()).isEqualTo(2);
+        assertThat(rig.engine.store().liveKeys()).isZero();
+        assertThat(rig.engine.store().size()).isEqualTo(2);
         assertThat(rig.held("k").versioned().siblings()).singleElement().matches(Sibling::isTombstone);
         rig.put("k", "2");
-        assertThat(rig.engine.keyCount()).isEqualTo(1);
+        assertThat(rig.engine.store().liveKeys()).isEqualTo(1);
     }
 
     @Test
     void a_merged_record_is_kept_as_the_bytes_that_came() {
         Record incoming = foreign("k", "node2@00", 3, now(), "theirs");
-        Appended appended = rig.engine.merge(incoming);
+        Appended appended = rig.engine.appender().merge(incoming);
         assertThat(appended.record().line()).isSameAs(incoming.line());
         rig.settle();
         assertThat(rig.held("k")).isEqualTo(incoming);
@@ -172,12 +174,15 @@ class StorageEngineTest {
     @Test
     void a_merge_that_changes_nothing_appends_nothing_and_waits_for_the_write_that_holds_the_state() {
         Record incoming = foreign("k", "node2@00", 3, now(), "theirs");
-        long sequence = rig.engine.merge(incoming).sequence();
+        long sequence = rig.engine.appender().merge(incoming).sequence();
         assertThat(sequence).isPositive();
-        assertThat(rig.engine.merge(incoming).sequence()).isEqualTo(sequence);
+        assertThat(rig.engine.appender().merge(incoming).sequence()).isEqualTo(sequence);
         rig.settle();
-        assertThat(rig.engine.merge(incoming).sequence()).isZero();
-        assertThat(rig.engine.merge(Record.of("empty", Versioned.empty())).sequence())
+        assertThat(rig.engine.appender().merge(incoming).sequence()).isZero();
+        assertThat(rig.engine
+                        .appender()
+                        .merge(Record.of("empty", Versioned.empty()))
+                        .sequence())
                 .isZero();
         assertThat(rig.held("empty")).isNull();
         rig.settle();
@@ -189,7 +194,7 @@ class StorageEngineTest {
         rig.put("k", "mine");
         Record mine = rig.held("k");
         Record incoming = foreign("k", "node2@00", 3, now().next(), "theirs");
-        Record joined = rig.engine.merge(incoming).record();
+        Record joined = rig.engine.appender().merge(incoming).record();
         assertThat(joined.versioned()).isEqualTo(mine.versioned().merge(incoming.versioned(), ConflictPolicy.LWW));
         rig.settle();
         assertThat(rig.value("k")).isEqualTo("theirs");
@@ -198,7 +203,7 @@ class StorageEngineTest {
     @Test
     void the_next_timestamp_exceeds_every_merged_one() {
         HybridTimestamp ahead = HybridTimestamp.ofMillis(rig.clock.wallMillis() + 5_000);
-        rig.engine.merge(foreign("a", "node2@00", 1, ahead, "x"));
+        rig.engine.appender().merge(foreign("a", "node2@00", 1, ahead, "x"));
         assertThat(rig.append("b", "x").record().versioned().maxTimestamp()).isGreaterThan(ahead);
     }
 
@@ -219,7 +224,7 @@ class StorageEngineTest {
             Record next = node.append("written meanwhile", "2", seen).record();
             StorageRig replica = StorageRig.start(FaultyDisk.holding(disk.files()));
             replica.clock.setWallMillis(right);
-            replica.engine.merge(next);
+            replica.engine.appender().merge(next);
             replica.settle();
             assertThat(replica.value("written meanwhile")).isEqualTo("2");
         }
@@ -228,7 +233,7 @@ class StorageEngineTest {
     @Test
     void what_a_node_takes_over_is_taken_whatever_its_timestamp_says() {
         Record incoming = foreign("k", "node2@00", 1, HybridTimestamp.ofMillis(rig.clock.wallMillis() + 10_001), "x");
-        rig.engine.receive(incoming);
+        rig.engine.appender().receive(incoming);
         rig.settle();
         assertThat(rig.value("k")).isEqualTo("x");
     }
@@ -236,7 +241,7 @@ class StorageEngineTest {
     @Test
     void a_merge_from_a_clock_too_far_ahead_is_refused() {
         Record incoming = foreign("k", "node2@00", 1, HybridTimestamp.ofMillis(rig.clock.wallMillis() + 10_001), "x");
-        assertRefused(FailureCode.CLOCK_SKEW, () -> rig.engine.merge(incoming));
+        assertRefused(FailureCode.CLOCK_SKEW, () -> rig.engine.appender().merge(incoming));
         rig.settle();
         assertThat(rig.held("k")).isNull();
     }
@@ -245,7 +250,7 @@ class StorageEngineTest {
     void a_node_that_forgot_its_own_dots_becomes_another_actor() {
         rig.put("k", "1");
         String before = rig.engine.actor();
-        rig.engine.merge(foreign("k", before, 100, now(), "from a life that was restored over"));
+        rig.engine.appender().merge(foreign("k", before, 100, now(), "from a life that was restored over"));
         assertThat(rig.engine.actor()).isNotEqualTo(before).startsWith("node1@");
         assertThat(rig.notices).singleElement().asString().contains("missing one of this node's earlier writes");
         rig.put("k", "2");
@@ -311,19 +316,19 @@ class StorageEngineTest {
         StorageRig many =
                 StorageRig.start(new FaultyDisk(), siblings, new Journal()).opened();
         for (int i = 0; i < 4; i++) {
-            many.engine.write("k", Value.text("v" + i), null);
+            many.write("k", Value.text("v" + i), null);
         }
-        assertRefused(FailureCode.TOO_MANY_SIBLINGS, () -> many.engine.write("k", Value.text("v4"), null));
-        many.engine.merge(foreign("k", "node2@00", 1, now(), "a merge is always taken"));
+        assertRefused(FailureCode.TOO_MANY_SIBLINGS, () -> many.write("k", Value.text("v4"), null));
+        many.engine.appender().merge(foreign("k", "node2@00", 1, now(), "a merge is always taken"));
         many.settle();
         assertThat(many.held("k").versioned().siblings()).hasSize(5);
 
         Sibling one = many.held("k").versioned().siblings().get(4);
         ContextToken covering = new ContextToken(VectorClock.of(one.dot()), one.timestamp());
-        many.engine.write("k", Value.text("as many as before"), covering);
+        many.write("k", Value.text("as many as before"), covering);
         many.settle();
         assertThat(many.held("k").versioned().siblings()).hasSizeLessThanOrEqualTo(5);
-        many.engine.write("k", Value.text("all"), ContextToken.of(many.held("k").versioned()));
+        many.write("k", Value.text("all"), ContextToken.of(many.held("k").versioned()));
         many.settle();
         assertThat(many.held("k").versioned().siblings()).hasSize(1);
     }
@@ -333,21 +338,22 @@ class StorageEngineTest {
         Appended appended = rig.append("k", "1");
         rig.settle();
         AtomicReference<String> answer = new AtomicReference<>();
-        rig.engine.whenDurable(appended.sequence(), failure -> answer.set("now: " + failure));
+        rig.engine.appender().whenDurable(appended.sequence(), failure -> answer.set("now: " + failure));
         assertThat(answer).hasValue("now: null");
-        rig.engine.whenDurable(0, failure -> answer.set("zero: " + failure));
+        rig.engine.appender().whenDurable(0, failure -> answer.set("zero: " + failure));
         assertThat(answer).hasValue("zero: null");
-        assertThatThrownBy(() -> rig.engine.whenDurable(99, failure -> {})).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> rig.engine.appender().whenDurable(99, failure -> {}))
+                .isInstanceOf(IllegalStateException.class);
     }
 
     @Test
     void one_waiter_that_throws_does_not_keep_the_others_waiting() {
         List<String> told = new ArrayList<>();
         Appended appended = rig.append("k", "1");
-        rig.engine.whenDurable(appended.sequence(), failure -> {
+        rig.engine.appender().whenDurable(appended.sequence(), failure -> {
             throw new IllegalStateException("a bug");
         });
-        rig.engine.whenDurable(appended.sequence(), failure -> told.add("second"));
+        rig.engine.appender().whenDurable(appended.sequence(), failure -> told.add("second"));
         rig.settle();
         assertThat(told).containsExactly("second");
         assertThat(rig.notices).singleElement().asString().contains("a bug");
@@ -373,7 +379,9 @@ class StorageEngineTest {
         StorageEngine engine = opened.get();
         List<Throwable> outcomes = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            engine.whenDurable(engine.write("k", Value.text("v" + i), null).sequence(), outcomes::add);
+            Appended appended =
+                    engine.appender().write("k", Value.text("v" + i), null, Attributes.NONE, null, Window.ANY);
+            engine.appender().whenDurable(appended.sequence(), outcomes::add);
         }
         assertThat(outcomes).hasSize(10).containsOnlyNulls();
         assertThat(StorageRig.held(engine, "k")
@@ -396,7 +404,7 @@ class StorageEngineTest {
                 Value.text("{\"commit\":2,\"records\":0,\"checksum\":\"00000000\"}"),
                 "empty",
                 new Value(new byte[0], "text/plain"));
-        values.forEach((key, value) -> rig.engine.write(key, value, null));
+        values.forEach((key, value) -> rig.write(key, value, null));
         rig.settle();
         StorageRig next = StorageRig.start(disk.afterKill());
         assertThat(next.notices).isEmpty();

@@ -49,7 +49,7 @@ class StormTest {
         } else if (what < 15) {
             someSteps(random.nextInt(10));
         } else if (what < 16) {
-            rig.engine.snapshot(done -> {}, failure -> {});
+            rig.engine.snapshots().take(done -> {}, failure -> {});
         } else if (what < 17) {
             disk.limitTo(disk.used() + random.nextInt(3_000));
         } else if (what < 19) {
@@ -85,7 +85,7 @@ class StormTest {
             assertThat(rig.close()).isNull();
         } else if (how == 1) {
             disk.losePowerAt(random.nextInt(60));
-            rig.engine.snapshot(done -> {}, failure -> {});
+            rig.engine.snapshots().take(done -> {}, failure -> {});
             rig.settle();
         } else if (how == 2) {
             // Not of the directory: a file system that cannot keep its own directories stops altogether.

@@ -48,7 +48,7 @@ class UrgentSnapshotsTest {
             if (i % 7 == 0) {
                 StorageRig restarted =
                         rig.restart(FaultyDisk.holding(disk.files())).opened();
-                assertThat(restarted.engine.freeRecordMemory()).isGreaterThan(-LIMIT / 6);
+                assertThat(restarted.engine.capacity().freeRecordMemory()).isGreaterThan(-LIMIT / 6);
             }
             finishSnapshot(rig);
         }
@@ -87,9 +87,9 @@ class UrgentSnapshotsTest {
                 .hasSize(1);
 
         disk.limitTo(1 << 30);
-        rig.clock.advanceMillis(UrgentSnapshots.RETRY_MILLIS);
+        rig.clock.advanceMillis(Snapshots.RETRY_MILLIS);
         rig.settle();
 
-        assertThat(rig.restart(disk.afterKill()).opened().engine.recordCount()).isZero();
+        assertThat(rig.restart(disk.afterKill()).opened().engine.store().size()).isZero();
     }
 }

@@ -45,12 +45,15 @@ class QuotaCountersTest {
     }
 
     private void setQuotas(List<String> prefixes) {
-        rig.engine.setQuotas(
-                prefixes.stream().map(prefix -> new Quota(prefix, 1, false)).toList());
+        rig.engine
+                .quotas()
+                .set(prefixes.stream()
+                        .map(prefix -> new Quota(prefix, 1, false))
+                        .toList());
     }
 
     private List<QuotaUsage> usage() {
-        return rig.engine.quotas().usage();
+        return rig.engine.quotas().inForce().usage();
     }
 
     private long size(Record record) {
@@ -65,12 +68,12 @@ class QuotaCountersTest {
     private void assertCounted() {
         rig.settle();
         Map<String, Long> sizes = new HashMap<>();
-        Walk walk = rig.engine.walk(Selection.ALL);
+        Walk walk = rig.engine.store().walk(Selection.ALL);
         boolean hasMore = true;
         while (hasMore) {
             hasMore = walk.next(0, held -> sizes.put(held.key(), size(held.record())) == null);
         }
-        assertThat(sizes).hasSize(rig.engine.recordCount());
+        assertThat(sizes).hasSize(rig.engine.store().size());
         for (QuotaUsage usage : usage()) {
             long recount = sizes.entrySet().stream()
                     .filter(size -> size.getKey().startsWith(usage.quota().prefix()))
@@ -86,14 +89,15 @@ class QuotaCountersTest {
         String text = "é".repeat(random.nextInt(40) == 0 ? 17_000 : random.nextInt(80));
         StoredRecord held = rig.engine.find(key);
         switch (random.nextInt(6)) {
-            case 0 -> rig.engine.write(key, null, null);
-            case 1 -> rig.engine.receive(Versions.ending(key, "peer", rig.clock.wallMillis() + ++millis, text, 1));
+            case 0 -> rig.write(key, null, null);
+            case 1 ->
+                rig.engine.appender().receive(Versions.ending(key, "peer", rig.clock.wallMillis() + ++millis, text, 1));
             case 2 -> {
                 if (held != null) {
                     rig.engine.remove(key, held.digest());
                 }
             }
-            default -> rig.engine.write(key, Value.text(text), null);
+            default -> rig.write(key, Value.text(text), null);
         }
     }
 
@@ -110,7 +114,8 @@ class QuotaCountersTest {
     void counters_equal_a_recount_through_changes_reloads_and_restarts(EngineType engine) {
         Seeds.forEach(4, (random, run) -> {
             rig = start(new FaultyDisk(), engine);
-            while (rig.engine.level() < rig.settings.build().highest().number()) {
+            while (rig.engine.metadata().level()
+                    < rig.settings.build().highest().number()) {
                 assertThat(rig.raise()).isNull();
             }
             List<String> prefixes = List.of();
@@ -151,7 +156,7 @@ class QuotaCountersTest {
     private void fill(EngineType engine) {
         rig = start(new FaultyDisk(), engine);
         for (int i = 0; i < SEVERAL_SLICES; i++) {
-            rig.engine.write("a/" + i, Value.text("v"), null);
+            rig.write("a/" + i, Value.text("v"), null);
         }
         rig.settle();
     }
@@ -217,7 +222,7 @@ class QuotaCountersTest {
         MemorySettings memory = new MemorySettings(1_000_000, 0, 0, 500_000);
         rig = StorageRig.start(new FaultyDisk(), StorageRig.with(memory), journal)
                 .opened();
-        rig.engine.setQuotas(List.of(new Quota("small", 40, true), new Quota("large", 40, true)));
+        rig.engine.quotas().set(List.of(new Quota("small", 40, true), new Quota("large", 40, true)));
         rig.put("small", "v");
         rig.put("large", "v".repeat(40_000));
 
@@ -230,7 +235,7 @@ class QuotaCountersTest {
         disk.limitTo(1_000_000);
         rig = start(disk, EngineType.DISK);
         rig.tables.setUsage(new TableUsage(300_000, 100_000, 0, 0, 0));
-        rig.engine.setQuotas(List.of(new Quota("a", 50, true)));
+        rig.engine.quotas().set(List.of(new Quota("a", 50, true)));
         rig.settle();
         rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
         rig.settle();

@@ -227,7 +227,7 @@ final class Life {
 
     void busySnapshot() {
         rig.appendSeen("before", "s" + step);
-        rig.engine.snapshot(done -> {}, failure -> {});
+        rig.engine.snapshots().take(done -> {}, failure -> {});
         rig.appendSeen("during", "s" + step);
         rig.background.runOne();
         rig.appendSeen("before", "t" + step);

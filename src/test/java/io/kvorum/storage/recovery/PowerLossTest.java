@@ -29,7 +29,7 @@ class PowerLossTest {
         rig.append("b", "together 2");
         rig.append("a", "together 3");
         rig.settle();
-        rig.engine.snapshot(done -> {}, failure -> {});
+        rig.engine.snapshots().take(done -> {}, failure -> {});
         rig.append("a", "during the snapshot");
         rig.settle();
         rig.put("k1", null);

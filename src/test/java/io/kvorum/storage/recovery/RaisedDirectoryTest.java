@@ -72,10 +72,10 @@ class RaisedDirectoryTest {
         rig.raise();
         rig.close();
         StorageRig closed = rig.restart(rig.disk.afterKill()).opened();
-        assertThat(closed.engine.level()).isEqualTo(2);
+        assertThat(closed.engine.metadata().level()).isEqualTo(2);
 
         StorageRig killed = closed.restart(closed.disk.afterKill()).opened();
-        assertThat(killed.engine.level()).isEqualTo(2);
+        assertThat(killed.engine.metadata().level()).isEqualTo(2);
         assertThat(content(killed, "identity.json")).contains("\"raisedBy\":\"0.1.0\"");
     }
 
@@ -90,7 +90,7 @@ class RaisedDirectoryTest {
         StorageRig salvaged = StorageRig.start(FaultyDisk.holding(files), StorageRig.salvaging(), new Journal())
                 .opened();
 
-        assertThat(salvaged.engine.level()).isEqualTo(2);
+        assertThat(salvaged.engine.metadata().level()).isEqualTo(2);
         assertThat(salvaged.value("a")).isEqualTo("1");
         assertThat(content(salvaged, "identity.json")).contains("\"format\":2");
     }
@@ -103,11 +103,11 @@ class RaisedDirectoryTest {
 
         assertThat(rig.raise()).isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
                 .isEqualTo(FailureCode.DISK_FULL));
-        assertThat(rig.engine.level()).isEqualTo(1);
+        assertThat(rig.engine.metadata().level()).isEqualTo(1);
 
         rig.disk.limitTo(Long.MAX_VALUE);
         assertThat(rig.raise()).isNull();
-        assertThat(rig.engine.level()).isEqualTo(2);
+        assertThat(rig.engine.metadata().level()).isEqualTo(2);
     }
 
     @Test

@@ -112,7 +112,7 @@ class RestartTest {
         byte[] oldMarker = disk.files().get(CleanMarker.FILE);
         StorageRig second = first.restart(disk.afterKill()).opened();
         VectorClock foreign = VectorClock.of(new Dot("node2@00", 1));
-        second.engine.merge(Record.of("other", Versioned.of(foreign, List.of())));
+        second.engine.appender().merge(Record.of("other", Versioned.of(foreign, List.of())));
         second.settle();
         for (int later = 0; later < 2; later++) {
             Map<String, byte[]> files = files(disk);
@@ -245,7 +245,7 @@ class RestartTest {
         List<Throwable> closed = new ArrayList<>();
         rig.engine.close(closed::add);
         rig.engine.close(closed::add);
-        assertThatThrownBy(() -> rig.engine.write("c", Value.text("3"), null))
+        assertThatThrownBy(() -> rig.write("c", Value.text("3"), null))
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
         rig.settle();

@@ -78,7 +78,7 @@ class SalvageTest {
         files.put(first, damaged);
         StorageRig salvaged = salvage(FaultyDisk.holding(files));
         assertThat(salvaged.held("log0")).isNull();
-        assertThat(salvaged.engine.recordCount()).isEqualTo(13);
+        assertThat(salvaged.engine.store().size()).isEqualTo(13);
         assertThat(salvaged.notices).singleElement().asString().contains("log0").contains(first);
         String aside = first + ".damaged-" + salvaged.clock.wallMillis();
         assertThat(salvaged.disk.files()).containsKey(aside).doesNotContainKey(first);
@@ -93,7 +93,7 @@ class SalvageTest {
         files.put("snapshot.json", damaged);
         StorageRig salvaged = salvage(FaultyDisk.holding(files));
         assertThat(salvaged.held("snap2")).isNull();
-        assertThat(salvaged.engine.recordCount()).isEqualTo(13);
+        assertThat(salvaged.engine.store().size()).isEqualTo(13);
         assertThat(salvaged.notices).singleElement().asString().contains("snap2");
         assertThat(salvaged.disk.files().get("snapshot.json.damaged-" + salvaged.clock.wallMillis()))
                 .isEqualTo(damaged);
@@ -105,14 +105,14 @@ class SalvageTest {
         Map<String, byte[]> files = files();
         files.remove("snapshot.json");
         StorageRig withoutSnapshot = salvage(FaultyDisk.holding(files));
-        assertThat(withoutSnapshot.engine.recordCount()).isEqualTo(9);
+        assertThat(withoutSnapshot.engine.store().size()).isEqualTo(9);
         assertThat(withoutSnapshot.notices).singleElement().asString().contains("missing");
         assertSoundWithoutSalvage(withoutSnapshot);
 
         String second = segment(files, 1);
         files.remove(second);
         StorageRig withoutSegment = salvage(FaultyDisk.holding(files));
-        assertThat(withoutSegment.engine.recordCount()).isLessThan(9);
+        assertThat(withoutSegment.engine.store().size()).isLessThan(9);
         assertThat(withoutSegment.notices).singleElement().asString().contains(second);
         assertSoundWithoutSalvage(withoutSegment);
     }
@@ -204,17 +204,17 @@ class SalvageTest {
         String first = segment(files, 0);
         files.put(first, flipAt(files.get(first), "\"v0\""));
         StorageRig salvaged = salvage(FaultyDisk.holding(files));
-        assertThat(salvaged.engine.lostRecords()).isTrue();
+        assertThat(salvaged.engine.metadata().lostRecords()).isTrue();
         salvaged.close();
         StorageRig next = rig.restart(salvaged.disk.afterPowerLoss(() -> false)).opened();
-        assertThat(next.engine.lostRecords()).isTrue();
+        assertThat(next.engine.metadata().lostRecords()).isTrue();
 
         List<Throwable> outcomes = new ArrayList<>();
-        next.engine.forgetLoss(outcomes::add);
+        next.engine.metadata().forgetLoss(outcomes::add);
         next.settle();
         assertThat(outcomes).containsOnlyNulls().hasSize(1);
         StorageRig last = rig.restart(next.disk.afterPowerLoss(() -> false)).opened();
-        assertThat(last.engine.lostRecords()).isFalse();
+        assertThat(last.engine.metadata().lostRecords()).isFalse();
     }
 
     @Test
@@ -231,7 +231,7 @@ class SalvageTest {
                     crashing.losePowerAt(operation);
                     whole = StorageRig.start(crashing, StorageRig.salvaging(), rig.journal).engine != null;
                     StorageRig plain = rig.restart(crashing.afterPowerLoss(() -> survives));
-                    assertThat(plain.engine == null || plain.engine.lostRecords())
+                    assertThat(plain.engine == null || plain.engine.metadata().lostRecords())
                             .as("%s after a crash at operation %d", name, operation)
                             .isTrue();
                 }

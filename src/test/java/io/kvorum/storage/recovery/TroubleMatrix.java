@@ -92,7 +92,7 @@ final class TroubleMatrix {
             coverage.count("came to: a start is refused");
             return;
         }
-        assertThatThrownBy(() -> rig.engine.write("late", Value.text("refused"), null))
+        assertThatThrownBy(() -> rig.write("late", Value.text("refused"), null))
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
         life.journal().checkShown(rig.engine);

@@ -91,7 +91,7 @@ class SnapshotTest {
         assertThat(rig.snapshot().skipped()).isTrue();
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         assertThat(next.engine.find("key1")).isNull();
-        assertThat(next.engine.recordCount()).isEqualTo(2);
+        assertThat(next.engine.store().size()).isEqualTo(2);
     }
 
     private static void remove(StorageRig store, int from, int to) {
@@ -126,7 +126,7 @@ class SnapshotTest {
     /** What a look at regular times yields: null when a snapshot was not due. */
     private static SnapshotResult shortenedLog(StorageRig store) {
         List<SnapshotResult> results = new ArrayList<>();
-        store.engine.shortenLog(results::add, failure -> {});
+        store.engine.snapshots().shortenLog(results::add, failure -> {});
         store.settle();
         assertThat(results).hasSize(1);
         return results.get(0).skipped() ? null : results.get(0);
@@ -229,7 +229,7 @@ class SnapshotTest {
     void writes_go_on_between_the_slices_and_none_is_lost() {
         fill(3000);
         List<SnapshotResult> results = new ArrayList<>();
-        rig.engine.snapshot(results::add, failure -> {});
+        rig.engine.snapshots().take(results::add, failure -> {});
         for (int step = 0; results.isEmpty(); step++) {
             rig.append("key" + step % 3000, "changed" + step);
             rig.append("new" + step, "during");
@@ -251,7 +251,7 @@ class SnapshotTest {
         assertThat(small.files()).as("a piece is gone, and no segment yet").containsKey("wal-1.ndjson");
         Appended late = store.append("late", "v");
         List<Throwable> durable = new ArrayList<>();
-        store.engine.whenDurable(late.sequence(), durable::add);
+        store.engine.appender().whenDurable(late.sequence(), durable::add);
         while (durable.isEmpty()) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
@@ -301,7 +301,7 @@ class SnapshotTest {
         untilFirstSegmentShrinks(store, small);
         StorageRig next = store.restart(small.afterPowerLoss(() -> true)).opened();
         next.journal.checkAgainst(next.engine);
-        assertThat(next.engine.recordCount()).isEqualTo(100);
+        assertThat(next.engine.store().size()).isEqualTo(100);
     }
 
     private static List<String> records(FaultyDisk disk) {
@@ -348,7 +348,7 @@ class SnapshotTest {
         files.put(SnapshotWriter.FILE, (new String(body, UTF_8) + new String(end, UTF_8) + "\n").getBytes(UTF_8));
         StorageRig next = rig.restart(FaultyDisk.holding(files)).opened();
         next.journal.checkAgainst(next.engine);
-        assertThat(next.engine.recordCount()).isEqualTo(30);
+        assertThat(next.engine.store().size()).isEqualTo(30);
     }
 
     private static final String SHORTENED = "truncate " + SnapshotWriter.FILE;
@@ -357,7 +357,7 @@ class SnapshotTest {
         store.snapshot();
         store.append("one", "more");
         store.settle();
-        store.engine.snapshot(done -> {}, failure -> {});
+        store.engine.snapshots().take(done -> {}, failure -> {});
         while (!disk.lastOperation().equals(SHORTENED)) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
@@ -370,7 +370,7 @@ class SnapshotTest {
         untilSnapshotBeforeShrinks(store, small);
         Appended late = store.append("late", "v");
         List<Throwable> durable = new ArrayList<>();
-        store.engine.whenDurable(late.sequence(), durable::add);
+        store.engine.appender().whenDurable(late.sequence(), durable::add);
         while (durable.isEmpty()) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
@@ -382,7 +382,7 @@ class SnapshotTest {
             operations = small.operations();
         }
         assertThat(piecesAfterIt).isGreaterThan(5);
-        assertThat(store.restart(small.afterKill()).opened().engine.recordCount())
+        assertThat(store.restart(small.afterKill()).opened().engine.store().size())
                 .isEqualTo(102);
     }
 
@@ -451,7 +451,7 @@ class SnapshotTest {
         Seeds.forEach(30, (random, round) -> {
             StorageRig next = store.restart(small.afterPowerLoss(random)).opened();
             next.journal.checkAgainst(next.engine);
-            assertThat(next.engine.recordCount()).isEqualTo(101);
+            assertThat(next.engine.store().size()).isEqualTo(101);
         });
     }
 
@@ -461,7 +461,7 @@ class SnapshotTest {
         rig.snapshot();
         rig.put("one", "more");
         List<Object> outcomes = new ArrayList<>();
-        rig.engine.snapshot(outcomes::add, outcomes::add);
+        rig.engine.snapshots().take(outcomes::add, outcomes::add);
         // Pieces that take their time while somebody writes, until one is followed by a pause.
         while (rig.scheduler.runOne() || rig.scheduler.waiting() == 0) {
             rig.append("busy", "v");
@@ -493,7 +493,7 @@ class SnapshotTest {
 
     private static void untilFirstSegmentShrinks(StorageRig store, FaultyDisk disk) {
         int full = disk.files().get("wal-1.ndjson").length;
-        store.engine.snapshot(done -> {}, failure -> {});
+        store.engine.snapshots().take(done -> {}, failure -> {});
         while (disk.files().getOrDefault("wal-1.ndjson", new byte[0]).length == full) {
             assertThat(store.background.runOne() || store.scheduler.runOne()).isTrue();
         }
@@ -508,7 +508,7 @@ class SnapshotTest {
     @Test
     void the_loop_is_given_back_between_slices() {
         fill(SnapshotWriter.SLICE_RECORDS * 4);
-        rig.engine.snapshot(done -> {}, failure -> {});
+        rig.engine.snapshots().take(done -> {}, failure -> {});
         int turns = 0;
         while (rig.background.runOne() || rig.scheduler.runOne()) {
             turns++;
@@ -520,8 +520,8 @@ class SnapshotTest {
     void a_second_snapshot_joins_the_one_being_taken() {
         fill(3);
         List<SnapshotResult> results = new ArrayList<>();
-        rig.engine.snapshot(results::add, failure -> {});
-        rig.engine.snapshot(results::add, failure -> {});
+        rig.engine.snapshots().take(results::add, failure -> {});
+        rig.engine.snapshots().take(results::add, failure -> {});
         rig.settle();
         assertThat(results).hasSize(2);
         assertThat(results.get(0)).isSameAs(results.get(1));
@@ -532,12 +532,12 @@ class SnapshotTest {
         fill(50);
         rig.snapshot();
         for (int room = 0; room < 12_000; room += 500) {
-            rig.engine.write("key1", Value.text("r" + room), null);
+            rig.write("key1", Value.text("r" + room), null);
             rig.settle();
             disk.limitTo(disk.used() + room);
             List<Throwable> failures = new ArrayList<>();
             List<SnapshotResult> results = new ArrayList<>();
-            rig.engine.snapshot(results::add, failures::add);
+            rig.engine.snapshots().take(results::add, failures::add);
             rig.settle();
             assertThat(failures.size() + results.size()).isEqualTo(1);
             assertThat(failures).allMatch(failure -> failure instanceof DiskFullException);
@@ -622,11 +622,14 @@ class SnapshotTest {
     void a_closing_store_takes_no_new_snapshot_and_waits_for_the_one_being_taken() {
         fill(2000);
         List<String> events = new ArrayList<>();
-        rig.engine.snapshot(done -> events.add("snapshot"), failure -> events.add("failed"));
+        rig.engine.snapshots().take(done -> events.add("snapshot"), failure -> events.add("failed"));
         rig.engine.close(failure -> events.add("closed " + failure));
-        rig.engine.snapshot(
-                done -> events.add("no"),
-                failure -> events.add(((KvorumException) failure).code() == FailureCode.NOT_READY ? "refused" : "no"));
+        rig.engine
+                .snapshots()
+                .take(
+                        done -> events.add("no"),
+                        failure -> events.add(
+                                ((KvorumException) failure).code() == FailureCode.NOT_READY ? "refused" : "no"));
         rig.settle();
         assertThat(events).containsExactly("refused", "snapshot", "closed null");
     }

@@ -40,7 +40,7 @@ class OverwriteTest {
 
     private void begin(String key, String value) {
         Appended appended = rig.append(key, value);
-        rig.engine.whenDurable(appended.sequence(), outcomes::add);
+        rig.engine.appender().whenDurable(appended.sequence(), outcomes::add);
         rig.settle();
     }
 
@@ -59,7 +59,7 @@ class OverwriteTest {
     private void stopDuringAnOverwrite() {
         begin("k", "1");
         disk.failSyncsOf("members.json.tmp"::equals);
-        rig.engine.replaceFile("members.json", new byte[] {'{', '}'}, outcomes::add);
+        rig.engine.metadata().replaceFile("members.json", new byte[] {'{', '}'}, outcomes::add);
         rig.settle();
         assertThat(rig.fatal).isNotNull();
     }
@@ -172,7 +172,7 @@ class OverwriteTest {
         useHalfOfTheSpace();
         disk.limitTo(disk.used());
         Appended appended = rig.append("k", "lands before the background finds the disk full");
-        rig.engine.whenDurable(appended.sequence(), outcomes::add);
+        rig.engine.appender().whenDurable(appended.sequence(), outcomes::add);
         rig.scheduler.runOne();
         kernel.runOne();
         rig.settle();
@@ -286,7 +286,7 @@ class OverwriteTest {
                 .opened();
         loose.overwriteOn(kernel);
         for (int i = 0; i < 3; i++) {
-            other.engine.write("k", Value.text("v" + i), null);
+            other.write("k", Value.text("v" + i), null);
             other.settle();
         }
         assertThat(kernel.waiting()).isZero();

@@ -42,7 +42,7 @@ class TornTailTest {
 
     /** What a recovered store must still do: take writes, and be recovered again with nothing to say. */
     private static void assertSound(StorageRig recovered) {
-        recovered.engine.write("sound", Value.text("yes"), null);
+        recovered.write("sound", Value.text("yes"), null);
         recovered.settle();
         StorageRig again =
                 recovered.restart(recovered.disk.afterPowerLoss(() -> false)).opened();
@@ -62,7 +62,7 @@ class TornTailTest {
             String whole = kept.substring(0, kept.lastIndexOf('\n') + 1);
             long records =
                     whole.lines().filter(line -> line.startsWith("{\"key\"")).count();
-            assertThat(recovered.engine.recordCount())
+            assertThat(recovered.engine.store().size())
                     .as("keys after a cut at %d", cut)
                     .isEqualTo((int) whole.lines()
                             .filter(line -> line.startsWith("{\"key\""))
@@ -353,7 +353,7 @@ class TornTailTest {
             torn.losePowerAt(i % 12);
             rig.restart(torn);
             StorageRig recovered = rig.restart(torn.afterPowerLoss(random)).opened();
-            assertThat(recovered.engine.recordCount()).isEqualTo(2);
+            assertThat(recovered.engine.store().size()).isEqualTo(2);
             assertSound(recovered);
         });
     }

@@ -1,0 +1,145 @@
+package io.kvorum.storage.engine;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.quota.QuotaKeeper;
+import io.kvorum.storage.quota.QuotaUsage;
+import io.kvorum.storage.space.SpaceGuard;
+import io.kvorum.storage.space.TableGuard;
+import io.kvorum.storage.table.RecordMemory;
+import io.kvorum.storage.table.Store;
+import io.kvorum.storage.wal.Wal;
+import io.kvorum.version.Record;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The store's use of memory and disk space: rejects writes that do not fit, and reports how much capacity is left. Confined to the storage
+ * loop, except where a method says otherwise.
+ */
+public final class Capacity {
+    /** Capacity is low when the records could not grow by their size divided by this number. */
+    private static final int HEADROOM_PART = 4;
+
+    private final StorageSettings settings;
+    private final Store store;
+    private final RecordMemory memory;
+    private final Wal wal;
+    private final Guards guards;
+    private List<String> downMembers = List.of();
+
+    /**
+     * The parts that each limit one resource.
+     *
+     * @param table null if the records are in memory
+     */
+    record Guards(RecordLimits limits, SpaceGuard space, TableGuard table, Snapshots snapshots, QuotaKeeper quotas) {}
+
+    Capacity(StorageSettings settings, Store store, Wal wal, Guards guards) {
+        this.settings = settings;
+        this.store = store;
+        this.memory = store.recordMemory();
+        this.wal = wal;
+        this.guards = guards;
+    }
+
+    /** Throws DISK_FULL if the log has no space for a write, see {@link SpaceGuard#require(long, boolean)}. */
+    void requireDiskSpace(BooleanSupplier addsValue) {
+        guards.space().require(wal.pendingBytes(), addsValue);
+    }
+
+    /** Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the disk. */
+    long admit(Record record, Record heldOrNull) {
+        if (guards.table() != null) {
+            guards.table().requireRoom();
+        }
+        long heldBack = guards.snapshots().memoryHeldBack();
+        return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory());
+    }
+
+    /**
+     * Returns the prefixes whose tombstones should be purged early: the empty prefix if memory or disk is nearly full, and otherwise the
+     * prefixes of the quotas that are nearly full.
+     *
+     * @param down the members that prevent a purge; until the next call, MEMORY_FULL and DISK_FULL failures name them
+     */
+    public List<String> checkRoom(List<String> down) {
+        downMembers = down;
+        if (tombstones() == 0) {
+            return List.of();
+        }
+        if (freeRecordMemory() < recordMemory() / HEADROOM_PART
+                || guards.space().lacksRoomFor(store.bytes() / HEADROOM_PART)) {
+            return List.of("");
+        }
+        return guards.quotas().inForce().usage().stream()
+                .filter(Capacity::isNearlyFull)
+                .map(usage -> usage.quota().prefix())
+                .toList();
+    }
+
+    private static boolean isNearlyFull(QuotaUsage usage) {
+        long used = usage.usedBytes();
+        return used > 0 && (usage.isFull() || usage.limitBytes() - used < used / HEADROOM_PART);
+    }
+
+    private int tombstones() {
+        return store.size() - store.liveKeys();
+    }
+
+    /** Runs a write. If the write fails for lack of capacity while down members prevent a purge, the failure names those members. */
+    <T> T explainingRefusal(Supplier<T> append) {
+        try {
+            return append.get();
+        } catch (KvorumException e) {
+            boolean isFull = e.code() == FailureCode.MEMORY_FULL || e.code() == FailureCode.DISK_FULL;
+            if (!isFull || downMembers.isEmpty() || tombstones() == 0) {
+                throw e;
+            }
+            throw new KvorumException(
+                    e.code(),
+                    e.getMessage() + ". The space used by " + tombstones()
+                            + (tombstones() == 1 ? " deleted key" : " deleted keys")
+                            + " cannot be reclaimed until you start or remove the "
+                            + (downMembers.size() == 1 ? "node that is down: " : "nodes that are down: ")
+                            + String.join(", ", downMembers),
+                    e.facts());
+        }
+    }
+
+    /** See {@link RecordMemory#usedMemory}. Callable from any thread. */
+    public long recordMemory() {
+        return memory.usedMemory();
+    }
+
+    /** See {@link RecordMemory#memoryLimit}. Callable from any thread. */
+    public long recordMemoryLimit() {
+        return memory.memoryLimit();
+    }
+
+    /** Bytes left for records before writes that need more are rejected; negative beyond the limit. Callable from any thread. */
+    public long freeRecordMemory() {
+        return recordMemoryLimit() - recordMemory();
+    }
+
+    /**
+     * Heap bytes that requests must leave to the records and to the writes that wait for the disk. Off-heap memory is never released, and
+     * responses allocate their buffers there too. So once any record has been off the heap, requests get no more than on a full node.
+     * Callable from any thread.
+     */
+    public long takenMemory() {
+        long minimum = memory.hasLeftHeap() ? settings.memory().recordBytes() : 0;
+        return Math.max(memory.heapMemory(), minimum) + wal.pendingMemory();
+    }
+
+    /** Callable from any thread, so that another thread can detect a hung store. */
+    public WriteProgress writeProgress() {
+        return new WriteProgress(
+                wal.pendingMemory() > 0,
+                wal.settledSequence(),
+                guards.space().isFull(),
+                memory.claimedMemory() >= settings.memory().recordBytes());
+    }
+}
