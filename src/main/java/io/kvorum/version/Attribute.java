@@ -3,38 +3,49 @@ package io.kvorum.version;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What may stand beside a value or beside a key, one row for each thing that this build knows. A new one needs its row here, and
- * those who write and ask for it: all forms of a record carry {@link Attributes} that they do not know.
+ * The attributes of a sibling or a key that this build knows. A new attribute needs only a constant here and the code
+ * that uses it, because every encoding of a record preserves unknown {@link Attributes}.
  */
 public enum Attribute {
-    /** The content type that a value came with. It is a part of the {@link Value}, as clients see it, and goes where that goes. */
+    /**
+     * On a sibling: the content type that the value was written with. Clients see it as part of the value, so it is
+     * held in {@link Value}.
+     */
     CONTENT_TYPE("type", Level.RELEASED),
-    /** When the value ends, in milliseconds since 1970; see {@link Sibling#expiresMillis}. */
+    /** On a sibling: when the value expires, in milliseconds since 1970; see {@link Sibling#expiresMillis}. */
     EXPIRES("expires", Level.LISTS_AND_EXPIRY),
-    /** How often the end of the value has changed under the same timestamp; see {@link Sibling#compareTo}. */
+    /**
+     * On a sibling: how often the value's expiry was changed without a new timestamp; see {@link Sibling#compareTo}.
+     */
     END_CHANGES("endChanges", Level.LISTS_AND_EXPIRY),
     /**
-     * That a value is a JSON document and no text. A part of the {@link Value} too, but an attribute like any other for all forms of
-     * a record; {@link Sibling} sees to it that both say the same.
+     * On a sibling: marks the value as a JSON document rather than text. The encodings of a record treat this as an
+     * ordinary attribute, but {@link Value} has the flag too, and {@link Sibling} keeps the two in agreement.
      */
     JSON("json", Level.LISTS_AND_EXPIRY),
     /**
-     * Beside a key: until when its record is needed although all that it holds has ended, in milliseconds since 1970; see {@link
-     * Needed}.
+     * On a key: until when the record must be kept even though all its values have expired, in milliseconds since 1970;
+     * see {@link Needed}.
      */
     NEEDED_UNTIL("neededUntil", Level.LISTS_AND_EXPIRY),
-    /** Beside a key: the replica takes nothing older than this timestamp; see {@link Versioned#promised}. */
+    /**
+     * On a key: the Paxos promise. The replica accepts nothing older than this ballot; see {@link Versioned#promised}.
+     */
     PROMISED("promised", Level.CONDITIONAL_WRITES),
-    /** That a round wrote the sibling, and no plain write; see {@link Sibling#isOfRound}. */
+    /**
+     * On a sibling: marks it as written by a Paxos round rather than by a plain write; see {@link Sibling#isOfRound}.
+     */
     ROUND("round", Level.CONDITIONAL_WRITES),
     /**
-     * Beside a reserved key: until when a plain write of it could show itself again, in milliseconds since 1970; see {@link
-     * ReservedKeys}.
+     * On a reserved key: until when an earlier plain write of the key could reappear, in milliseconds since 1970; see
+     * {@link ReservedKeys}.
      */
     PLAIN_UNTIL("plainUntil", Level.PROMISE_FLOOR),
-    /** Beside a sibling that a round wrote: the outcomes of recent writes with an id; see {@link Receipts}. */
+    /** On a sibling that a round wrote: the outcomes of recent writes with an id; see {@link Receipts}. */
     RECEIPTS("receipts", Level.RETRYABLE_WRITES),
-    /** Beside a key: the replica promises only rounds after this timestamp; see {@link Versioned#barringRoundsUpTo}. */
+    /**
+     * On a key: the replica promises only ballots later than this timestamp; see {@link Versioned#barringRoundsUpTo}.
+     */
     ROUNDS_AFTER("roundsAfter", Level.RETRYABLE_WRITES);
 
     private final String field;
@@ -50,17 +61,17 @@ public enum Attribute {
         this.since = since;
     }
 
-    /** The name of its field in a record's line. */
+    /** The attribute's field name in a record's line. */
     public String field() {
         return field;
     }
 
-    /** The same as it is looked for among bytes; shared, never to be modified. */
+    /** The field name as ASCII, for searching encoded records. The array is shared and must not be modified. */
     byte[] fieldBytes() {
         return fieldBytes;
     }
 
-    /** The level that a cluster must have reached before this is written. */
+    /** The level that the cluster must have reached before a node may write this attribute. */
     public Level since() {
         return since;
     }

@@ -8,20 +8,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Named texts that a record carries, beside one of its siblings or beside its key; {@link Attribute} lists those that this build
- * knows. They are one sealed piece, the bytes that stand in the record's line, sorted by name:
- *
+ * The named strings that a record carries on one of its siblings or on its key. {@link Attribute} lists the names that
+ * this build knows. The attributes are held as the exact bytes that appear in the record's line, sorted by name:
  * <pre>,"expires":"1763846033123","round":"7"</pre>
  *
- * <p>All forms of a record take it over as it is, so that a node keeps and passes on what it does not know. So that these bytes are
- * the only ones which say this, a name has 1 to {@value #LONGEST_NAME} letters and digits of ASCII and begins with a small letter, and a text
- * has characters that need no escape in JSON: those from space to {@code ~} but for quotes and backslashes. Whatever else an
- * attribute may have to say, it says in base64 or the like.
+ * <p>Every encoding of a record copies these bytes unchanged, so a node stores and replicates even the attributes that
+ * it does not know. Two rules give each set of attributes exactly one encoding. A name has 1 to {@value #LONGEST_NAME}
+ * ASCII letters and digits, and begins with a lowercase letter. A text has only characters that need no escape in JSON:
+ * space to {@code ~}, except quotes and backslashes. Any other content must be encoded, for example in base64.
  *
- * <p>Immutable.
+ * <p>The static methods that take a byte range work on the output of {@link #fields} in place, inside a larger array.
+ * Immutable.
  */
 public final class Attributes {
-    /** No attributes. */
     public static final Attributes NONE = new Attributes(new byte[0]);
 
     private static final Attribute[] KNOWN = Attribute.values();
@@ -39,7 +38,7 @@ public final class Attributes {
 
     private final byte[] fields;
 
-    /** Read when it is first needed; two threads that ask at once find the same. */
+    /** The promise, parsed on first use. The race is harmless, because every thread computes the same value. */
     private HybridTimestamp promised;
 
     private Attributes(byte[] fields) {
@@ -47,9 +46,9 @@ public final class Attributes {
     }
 
     /**
-     * Attributes of these names and texts.
+     * Creates attributes from a map of names to texts.
      *
-     * @throws IllegalArgumentException when a name or a text is not legal
+     * @throws IllegalArgumentException if a name or a text is not legal
      */
     public static Attributes of(Map<String, String> texts) {
         if (texts.isEmpty()) {
@@ -100,25 +99,25 @@ public final class Attributes {
     }
 
     /**
-     * Reads what {@link #toString} gave.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is anything else
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static Attributes parse(String text) {
         byte[] fields = text.getBytes(StandardCharsets.UTF_8);
-        // What looks for the end may look a little further.
+        // The copy is padded because the scan may read a few bytes past its limit.
         if (end(Arrays.copyOf(fields, fields.length + 3), 0, fields.length) != fields.length) {
             throw new IllegalArgumentException("cannot parse the record attributes " + text);
         }
         return ofFields(fields, 0, fields.length);
     }
 
-    /** What stands beside this value because of what it is. */
+    /** The attributes that follow from the value itself: {@link Attribute#JSON} for a document, and otherwise none. */
     public static Attributes of(Value value) {
         return value.isJson() ? DOCUMENT : NONE;
     }
 
-    /** These, and what stands beside this value. */
+    /** These attributes plus the ones that follow from the value itself. */
     Attributes and(Value value) {
         if (isEmpty()) {
             return of(value);
@@ -126,28 +125,31 @@ public final class Attributes {
         return value.isJson() ? with(Attribute.JSON, "true") : this;
     }
 
-    /** Whether the value beside them is a JSON document. */
+    /** Whether these attributes mark their sibling's value as a JSON document. */
     boolean sayJson() {
         return textOf(JSON, fields, 0, fields.length) >= 0;
     }
 
-    /** Whether a round wrote the sibling beside them. */
+    /** Whether these attributes mark their sibling as written by a Paxos round. */
     boolean sayRound() {
         return textOf(ROUND, fields, 0, fields.length) >= 0;
     }
 
-    /** Whether a key has a promise that has these beside it, which {@link #fields} gave and which lie among other bytes. */
+    /** Whether the key attributes encoded in the byte range include a promise. */
     public static boolean sayPromised(byte[] bytes, int from, int to) {
         return textOf(PROMISED, bytes, from, to) >= 0;
     }
 
-    /** False if a sibling has no receipts that are {@linkplain Receipts#areWorthStripping worth stripping}; true if it may. */
+    /**
+     * A cheap check of encoded sibling attributes: false means that they have no receipts
+     * {@linkplain Receipts#areWorthStripping worth stripping}, and true that they may.
+     */
     public static boolean mayHaveReceiptsToStrip(byte[] bytes, int from, int to) {
         int text = textOf(Attribute.RECEIPTS.fieldBytes(), bytes, from, to);
         return text >= 0 && !ReceiptsCodec.isOneBareReceipt(bytes, text, ByteScan.plainEnd(bytes, text, to));
     }
 
-    /** The promise of the key beside them; {@link HybridTimestamp#ZERO} without one, or when its text is no timestamp. */
+    /** The key's promise; {@link HybridTimestamp#ZERO} if there is none, or if its text is not a timestamp. */
     HybridTimestamp promised() {
         HybridTimestamp known = promised;
         if (known == null) {
@@ -161,7 +163,7 @@ public final class Attributes {
         return textOf(attribute.fieldBytes(), fields, 0, fields.length) >= 0;
     }
 
-    /** Null without the attribute. */
+    /** The attribute's text, or null if the attribute is absent. */
     String text(Attribute attribute) {
         int text = textOf(attribute.fieldBytes(), fields, 0, fields.length);
         return text < 0
@@ -170,7 +172,7 @@ public final class Attributes {
                         fields, text, ByteScan.plainEnd(fields, text, fields.length) - text, StandardCharsets.US_ASCII);
     }
 
-    /** {@link HybridTimestamp#ZERO} without the attribute, or when its text is not a timestamp. */
+    /** The attribute as a timestamp; {@link HybridTimestamp#ZERO} if it is absent or is not a timestamp. */
     HybridTimestamp timestamp(Attribute attribute) {
         String text = text(attribute);
         try {
@@ -180,16 +182,16 @@ public final class Attributes {
         }
     }
 
-    /** What {@link #fields} gave, among other bytes. */
+    /** Copies encoded attributes from a byte range, without validating them. */
     public static Attributes ofFields(byte[] bytes, int from, int to) {
         return from == to ? NONE : new Attributes(Arrays.copyOfRange(bytes, from, to));
     }
 
     /**
-     * Where attributes end that begin here, if any do.
+     * Validates the attributes that start at {@code from}, if there are any, and finds their end.
      *
-     * @param to not the end of the bytes: a line has its checksum behind it
-     * @return -1 when they are not spelt as attributes always are
+     * @param to the limit of the scan. The array must extend past it, as a line does with its checksum
+     * @return the index after the last attribute, or -1 if the encoding is not canonical
      */
     static int end(byte[] line, int from, int to) {
         int at = from;
@@ -218,7 +220,10 @@ public final class Attributes {
         return at;
     }
 
-    /** What stands in the record's line, each field behind a comma; empty without any. Shared, never to be modified. */
+    /**
+     * The attributes as they appear in a record's line, each preceded by a comma; empty if there are none. The array is
+     * shared and must not be modified.
+     */
     public byte[] fields() {
         return fields;
     }
@@ -227,10 +232,10 @@ public final class Attributes {
         return fields.length == 0;
     }
 
-    /** The texts by name. */
+    /** Decodes the attributes into a map of names to texts. */
     public SortedMap<String, String> texts() {
         SortedMap<String, String> texts = new TreeMap<>();
-        // No text has a quote: what stands between them is a comma, a name, a colon, a text, and so on.
+        // No text contains a quote, so splitting at quotes yields a comma, a name, a colon, a text, and so on.
         String[] pieces = toString().split("\"", -1);
         for (int i = 1; i < pieces.length; i += 4) {
             texts.put(pieces[i], pieces[i + 2]);
@@ -238,18 +243,19 @@ public final class Attributes {
         return texts;
     }
 
-    /** These and this one, instead of what was said there before. */
+    /** These attributes with one added or replaced. */
     public Attributes with(Attribute attribute, String text) {
         requireText(attribute.field(), text);
         return replacing(attribute, ",\"" + attribute.field() + "\":\"" + text + '"');
     }
 
-    /** These without this one. */
     public Attributes without(Attribute attribute) {
         return textOf(attribute.fieldBytes(), fields, 0, fields.length) < 0 ? this : replacing(attribute, "");
     }
 
-    /** These with this field in the place where the attribute stands, or would stand. */
+    /**
+     * Puts the encoded field at the attribute's position in the sort order, replacing the attribute if it is present.
+     */
     private Attributes replacing(Attribute attribute, String field) {
         byte[] name = attribute.fieldBytes();
         int from = 0;
@@ -277,21 +283,20 @@ public final class Attributes {
     }
 
     /**
-     * When a value ends that has these beside it, without an object for any of them.
+     * Reads a value's expiry from the encoded attributes of its sibling, without allocating.
      *
-     * @param bytes hold what {@link #fields} gave, from one place to another
-     * @return milliseconds since 1970, {@link Expiry#NEVER_MILLIS} without an end
+     * @return milliseconds since 1970, or {@link Expiry#NEVER_MILLIS} if the value does not expire
      */
     public static long expiresMillis(byte[] bytes, int from, int to) {
         return millis(EXPIRES, bytes, from, to, Expiry.NEVER_MILLIS);
     }
 
-    /** The same for {@link Attribute#NEEDED_UNTIL}, which stands beside a key; 0 without it. */
+    /** Reads {@link Attribute#NEEDED_UNTIL} from the encoded attributes of a key; 0 if it is absent. */
     static long neededUntilMillis(byte[] bytes, int from, int to) {
         return millis(NEEDED_UNTIL, bytes, from, to, 0);
     }
 
-    /** See {@link Attribute#PLAIN_UNTIL}; 0 without it. */
+    /** The time in {@link Attribute#PLAIN_UNTIL}; 0 if the attribute is absent. */
     long plainUntilMillis() {
         return millis(Attribute.PLAIN_UNTIL.fieldBytes(), fields, 0, fields.length, 0);
     }
@@ -301,7 +306,7 @@ public final class Attributes {
         return text < 0 ? without : number(bytes, text, ByteScan.plainEnd(bytes, text, to));
     }
 
-    /** Where the text begins that has this name, -1 when there is none. */
+    /** The index at which the named attribute's text begins, or -1 if the attribute is absent. */
     private static int textOf(byte[] name, byte[] bytes, int from, int to) {
         int at = from;
         while (at < to) {
@@ -314,7 +319,9 @@ public final class Attributes {
         return -1;
     }
 
-    /** What is no number of milliseconds says nothing: a value that stays harms less than one that is lost. */
+    /**
+     * Parses a number. A malformed one means "never", because keeping a value too long does less harm than losing it.
+     */
     private static long number(byte[] bytes, int from, int to) {
         long number = 0;
         for (int i = from; i < to; i++) {
@@ -326,25 +333,28 @@ public final class Attributes {
         return from < to ? number : Expiry.NEVER_MILLIS;
     }
 
-    /** How often the end of a value has changed that has these beside it. */
+    /** The count in {@link Attribute#END_CHANGES}; 0 if the attribute is absent. */
     long endChanges() {
         int text = isEmpty() ? -1 : textOf(END_CHANGES, fields, 0, fields.length);
         return text < 0 ? 0 : number(fields, text, ByteScan.plainEnd(fields, text, fields.length));
     }
 
-    /** These once the end of the value has changed once more, under the same timestamp or not. */
+    /**
+     * These attributes after a change of the value's expiry. The count of changes grows if the value keeps its
+     * timestamp, and is dropped otherwise.
+     */
     public Attributes afterChange(boolean sameTimestamp) {
         return sameTimestamp
                 ? with(Attribute.END_CHANGES, Long.toString(endChanges() + 1))
                 : without(Attribute.END_CHANGES);
     }
 
-    /** The level that a cluster must have reached before these are written. */
+    /** The level that the cluster must have reached before a node may write these attributes. */
     public Level level() {
         if (isEmpty()) {
             return Level.RELEASED;
         }
-        // Asked of every record that comes from another node.
+        // This is a hot path: it runs for every record that arrives from another node.
         Level level = Level.ATTRIBUTES;
         for (int i = KNOWN.length - 1; i >= 0; i--) {
             if (KNOWN[i].since().compareTo(level) > 0 && textOf(KNOWN[i].fieldBytes(), fields, 0, fields.length) >= 0) {
@@ -355,8 +365,9 @@ public final class Attributes {
     }
 
     /**
-     * The attributes of a key of which two replicas know something: of each the greater text. A longer text is greater, and of equally
-     * long ones that which comes later in byte order, so that numbers and timestamps grow. This is a join, whatever the names mean.
+     * Merges the attributes that two replicas hold for a key, keeping the greater text for each name. Texts are ordered
+     * by length and then by bytes, so numbers and timestamps only grow. The merge is commutative, associative and
+     * idempotent, whatever the names mean.
      */
     Attributes join(Attributes other) {
         if (other.isEmpty() || equals(other)) {
@@ -366,7 +377,7 @@ public final class Attributes {
             return other;
         }
         if (isOnly(Attribute.PROMISED) && other.isOnly(Attribute.PROMISED) && fields.length == other.fields.length) {
-            // Each round comes here, at every replica that it did not ask for a promise.
+            // A shortcut for a common case: every round gets here at each replica that it did not ask for a promise.
             return Arrays.compare(fields, other.fields) >= 0 ? this : other;
         }
         SortedMap<String, String> joined = texts();
@@ -389,7 +400,7 @@ public final class Attributes {
         return Arrays.hashCode(fields);
     }
 
-    /** As they stand in the record's line. */
+    /** The attributes as they appear in a record's line. */
     @Override
     public String toString() {
         return new String(fields, StandardCharsets.US_ASCII);

@@ -1,16 +1,20 @@
 package io.kvorum.version;
 
 /**
- * All that a round's write depends on in the state that it found. Replicas with equal bases would lead a round to the same write.
+ * The part of a key's state on which the write of a Paxos round depends. If two replicas have equal bases, a round
+ * would derive the same write from either of them.
  *
- * @param round the round that wrote the key last; {@link HybridTimestamp#ZERO} when nothing is written
+ * @param round the ballot of the round that last wrote the key; {@link HybridTimestamp#ZERO} if nothing is written
  * @param hasValue whether that write is a value which has not expired
  */
 public record Base(HybridTimestamp round, boolean hasValue) {
     /** The base of a key that was never written, or was purged. */
     public static final Base NONE = new Base(HybridTimestamp.ZERO, false);
 
-    /** Null when the last write is a plain one, because two of those can have the same timestamp. */
+    /**
+     * The base of a state. Returns null if the last write is a plain one, because two plain writes can have the same
+     * timestamp.
+     */
     public static Base of(Versioned state, long wallMillis) {
         Sibling last = state.last();
         if (last == null) {

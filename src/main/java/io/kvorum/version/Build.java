@@ -3,11 +3,11 @@ package io.kvorum.version;
 import java.util.Objects;
 
 /**
- * A build of this software, as far as others have to know it: what it can read decides which directories it opens and which
- * clusters it joins.
+ * A build of Kvorum and the formats that it can read, which decide what data directories it can open and what clusters
+ * it can join.
  *
- * @param version for people, for example {@code 0.1.0}
- * @param highest the last level that it knows
+ * @param version the version to display, for example {@code 0.1.0}
+ * @param highest the highest level that the build knows
  */
 public record Build(String version, Level highest) {
     public Build {
@@ -15,7 +15,7 @@ public record Build(String version, Level highest) {
         Objects.requireNonNull(highest, "highest");
     }
 
-    /** The one that runs here. */
+    /** The build that this process runs. */
     public static Build running(String version) {
         Level[] levels = Level.values();
         return new Build(version, levels[levels.length - 1]);

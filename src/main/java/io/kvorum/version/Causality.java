@@ -1,6 +1,6 @@
 package io.kvorum.version;
 
-/** How two vector clocks stand to each other. */
+/** The causal order of two vector clocks: one happened before the other, they are equal, or they are concurrent. */
 public enum Causality {
     BEFORE,
     AFTER,

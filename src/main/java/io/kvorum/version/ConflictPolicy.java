@@ -2,11 +2,14 @@ package io.kvorum.version;
 
 import java.util.Locale;
 
-/** What becomes of concurrent writes to one key. */
+/** How concurrent writes to one key are reconciled. */
 public enum ConflictPolicy {
-    /** The one with the highest (timestamp, actor, counter) stays. */
+    /** Last write wins: only the write with the highest (timestamp, actor, counter) is kept. */
     LWW,
-    /** All stay, and a read shows all until a write covers them. */
+    /**
+     * All concurrent writes are kept as siblings. Reads return them all until a client reconciles them with a write
+     * whose context covers them.
+     */
     SIBLINGS;
 
     /** The name used in configuration: {@code lww} or {@code siblings}. */

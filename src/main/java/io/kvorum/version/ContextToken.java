@@ -10,17 +10,17 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * What a client has seen of one key, as the opaque text that it hands back with its next write.
+ * Dynamo's <em>context</em>: an opaque token that records which writes of a key a client has seen. The client passes it
+ * back with its next write, which then replaces those writes.
  *
- * <p>It carries the highest timestamp it covers, so that the write which replaces it gets a greater one wherever it is
- * minted, and a mark of its key: counters are shared by all keys of an actor, and a token used for another key would
- * cover writes that its owner never saw.
+ * <p>Besides the vector clock, the token has two parts. The highest timestamp that it covers ensures that the next
+ * write gets a greater one, whichever node coordinates it. A checksum of the key binds the token to that key: an actor
+ * has one counter for all keys, so another key's token would cover writes that the client never saw.
  *
- * <p>Every answer has it, mostly twice, so it is short: URL-safe base64 of
- *
+ * <p>Every response includes the token, usually twice, so the format is compact. It is URL-safe base64 of
  * <pre>format (1 byte), CRC32C of the key (4), timestamp (8), (actor's length (4), actor, counter (8))*, CRC32C of all before (4)</pre>
  *
- * @param clock everything seen
+ * @param clock the writes that the client has seen
  * @param timestamp the highest timestamp that the clock covers
  */
 public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
@@ -29,7 +29,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
     private static final byte FORMAT = 1;
     private static final int HEAD_LENGTH = 1 + Integer.BYTES + Long.BYTES;
 
-    /** The context that a read of this state hands out. */
+    /** The context that a read of this state returns to the client. */
     public static ContextToken of(Versioned versioned) {
         return new ContextToken(versioned.context(), versioned.maxTimestamp());
     }
@@ -52,10 +52,10 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
     }
 
     /**
-     * Reads a token that {@link #encode} made for the same key. It may have any length, for a key may have been written by
-     * any number of actors; the request that carries it is bounded.
+     * Decodes a token that {@link #encode} made for the same key. There is no length limit here, because any number of
+     * actors may have written a key, and the request that carries the token is already bounded.
      *
-     * @throws MalformedRecordException when it is not such a token; the message says why
+     * @throws MalformedRecordException if the text is not such a token; the message says why
      */
     public static ContextToken decode(String key, String token) throws MalformedRecordException {
         byte[] bytes;
@@ -86,7 +86,7 @@ public record ContextToken(VectorClock clock, HybridTimestamp timestamp) {
         }
     }
 
-    /** @throws IllegalArgumentException or {@link BufferUnderflowException} when it is none */
+    /** @throws IllegalArgumentException or {@link BufferUnderflowException} if the bytes are not a vector clock */
     private static VectorClock readClock(ByteBuffer in) {
         List<String> actors = new ArrayList<>();
         List<Long> counters = new ArrayList<>();

@@ -3,13 +3,15 @@ package io.kvorum.version;
 import java.util.Objects;
 
 /**
- * The birth mark of one write: the actor that minted it and that actor's counter. No two writes ever share a dot.
+ * The unique id of one write: the actor that created the write, and that actor's counter at the time. No two writes
+ * ever share a dot.
  *
- * @param actor a node's identity for one life of its data, {@code nodeId@suffix}
- * @param counter at least 1; an actor never uses one twice, whatever the key
+ * @param actor the name under which a node numbers its writes, {@code nodeId@suffix}. A node takes a new actor whenever
+ *     it may have forgotten a counter that it used
+ * @param counter at least 1; an actor never uses a counter twice, even for different keys
  */
 public record Dot(String actor, long counter) implements Comparable<Dot> {
-    /** Never names a stored value, because no actor has this name. */
+    /** A dot that matches no stored value, because no actor has this name. */
     public static final Dot NONE = new Dot("none", 1);
 
     public Dot {

@@ -11,23 +11,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a duration as people type it and programs print it: {@code 90s}, {@code 1.5h}, Go's {@code 1h30m0s}, ISO 8601's {@code PT30M},
- * or a bare number. Letter case does not matter.
+ * A parser for durations as people type them and programs print them: {@code 90s}, {@code 1.5h}, Go's {@code 1h30m0s},
+ * ISO 8601's {@code PT30M}, or a bare number. Case is ignored.
  */
 public final class DurationText {
-    /** For messages. */
+    /** A description of the accepted forms, for error messages. */
     public static final String EXAMPLES = "a duration like 90s, 1h30m, 7d or PT30M";
 
-    /** The digits are bounded, so that no text makes the arithmetic slow. */
+    /** The number of digits is limited, so that no input can make the arithmetic slow. */
     private static final String NUMBER = "([0-9]{1,30}(?:\\.[0-9]{1,30})?|\\.[0-9]{1,30})";
 
-    /** JSON writers give large and small numbers an exponent. */
+    /** A number without a unit. It may have an exponent, because JSON writers use one for large and small numbers. */
     private static final Pattern BARE = Pattern.compile(NUMBER + "(?:e[+-]?[0-9]{1,2})?");
 
     private static final Pattern PART =
             Pattern.compile(NUMBER + "\\p{javaWhitespace}*+(\\p{L}{1,2})\\p{javaWhitespace}*+");
 
-    /** Years and months have no fixed length, so only zero of them are taken. */
+    /** ISO 8601. Years and months have no fixed length, so they are accepted only if they are zero. */
     private static final Pattern ISO =
             Pattern.compile("p(?=.)(?:0y)?(?:0m)?(?:#w)?(?:#d)?(?:t(?=.)(?:#h)?(?:#m)?(?:#s)?)?".replace("#", NUMBER));
 
@@ -62,9 +62,10 @@ public final class DurationText {
     private DurationText() {}
 
     /**
-     * The duration in milliseconds, rounded up, and at most {@code Long.MAX_VALUE}; empty when the text is none.
+     * Parses a duration into milliseconds, rounded up and capped at {@code Long.MAX_VALUE}. The result is empty if the
+     * text is not a duration.
      *
-     * @param bare the unit of a number that names none
+     * @param bare the unit to assume for a number without one
      */
     public static OptionalLong millis(String text, TimeUnit bare) {
         String said = text.strip().toLowerCase(Locale.ROOT);
@@ -82,7 +83,10 @@ public final class DurationText {
                         .longValue());
     }
 
-    /** Null unless each number has a unit that is smaller than the one before: {@code 1m30m} is a slip. */
+    /**
+     * Parses a form such as {@code 1h30m}. Returns null unless the units strictly decrease, because {@code 1m30m} is a
+     * typo.
+     */
     private static BigDecimal nanosOfParts(String text) {
         Matcher part = PART.matcher(text);
         BigDecimal nanos = BigDecimal.ZERO;
@@ -99,7 +103,10 @@ public final class DurationText {
         return nanos;
     }
 
-    /** Null when the text is none. {@link Duration#parse} knows neither weeks nor half hours, and takes negative parts. */
+    /**
+     * Parses the ISO 8601 form, or returns null. {@link Duration#parse} would reject weeks and fractional hours, and
+     * accept negative parts.
+     */
     private static BigDecimal isoNanos(String text) {
         Matcher iso = ISO.matcher(text.replace(',', '.'));
         if (!iso.matches()) {

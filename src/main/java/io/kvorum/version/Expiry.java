@@ -1,40 +1,42 @@
 package io.kvorum.version;
 
 /**
- * When a value ends, as its writer says it: so long after the write, at a moment, or never. Immutable.
+ * When a value expires, as the client specified it: after a TTL, at a fixed time, or never. Immutable.
  *
- * @param millis milliseconds from the write on, or since 1970
- * @param fromWrite which of the two
+ * @param millis the TTL in milliseconds, or the time in milliseconds since 1970
+ * @param fromWrite true for a TTL, which counts from the write
  */
 public record Expiry(long millis, boolean fromWrite) {
-    /** The end of what has none: later than every moment. */
+    /** The expiry time of a value that never expires. It is later than any real time. */
     public static final long NEVER_MILLIS = Long.MAX_VALUE;
 
-    /** The value lasts. */
+    /** The value never expires. */
     public static final Expiry NEVER = new Expiry(NEVER_MILLIS, false);
 
-    /** The value ends when the one that it replaces would have. Whoever coordinates the write puts that moment in its place. */
+    /**
+     * The value keeps the expiry of the value that it replaces. The write's coordinator substitutes the actual time.
+     */
     public static final Expiry KEEP = new Expiry(-1, false);
 
-    /** That of a value which stands; {@link #NEVER} for null. */
+    /** The expiry of a stored value; {@link #NEVER} for null. */
     public static Expiry of(Sibling valueOrNull) {
         return valueOrNull == null ? NEVER : at(valueOrNull.expiresMillis());
     }
 
-    /** The value ends so long after its write. */
+    /** The value expires this long after it is written. */
     public static Expiry after(long ttlMillis) {
         return new Expiry(ttlMillis, true);
     }
 
-    /** The value ends at this moment, in milliseconds since 1970. */
+    /** The value expires at this time, in milliseconds since 1970. */
     public static Expiry at(long millis) {
         return new Expiry(millis, false);
     }
 
     /**
-     * What stands beside a value that is written now.
+     * Records this expiry, as an absolute time, in the attributes of a value that is being written now.
      *
-     * @param attributes all else that stands there
+     * @param attributes the value's other attributes
      */
     public Attributes beside(Attributes attributes, long nowMillis) {
         return millis == NEVER_MILLIS

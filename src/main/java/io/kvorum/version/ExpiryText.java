@@ -9,15 +9,15 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** How clients say when a value ends, and how answers say it. */
+/** The text forms of an {@link Expiry} in requests and responses: a TTL, or an absolute time. */
 public final class ExpiryText {
-    /** What says that a value lasts. */
+    /** The TTL of a value that never expires. */
     static final String NONE = "none";
 
     private static final String KEEP = "keep";
 
     private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(36_500);
-    /** The end of the year 9999: later ones have more digits. */
+    /** The end of the year 9999. Later years would need more than four digits. */
     private static final long LAST_MILLIS = 253_402_300_799_999L;
 
     private static final String TIMES = DurationText.EXAMPLES + ", a number of seconds, ";
@@ -25,7 +25,10 @@ public final class ExpiryText {
     private static final DateTimeFormatter MOMENT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-    /** The writes of a batch mostly have the same TTL and end in the same millisecond. Threads that race only repeat the work. */
+    /**
+     * The last TTL parsed and the last time formatted are cached, because the writes of a batch usually share a TTL and
+     * expire in the same millisecond. A race between threads only repeats the work.
+     */
     private static volatile Spelt lastTtl = new Spelt("1s", 1_000);
 
     private static volatile Spelt lastMoment = new Spelt(MOMENT.format(Instant.EPOCH), 0);
@@ -35,10 +38,10 @@ public final class ExpiryText {
     private ExpiryText() {}
 
     /**
-     * How long a value lives.
+     * Parses a TTL.
      *
-     * @param name what says so
-     * @throws KvorumException INVALID_REQUEST when the text is no such time, or one out of range
+     * @param name the field or parameter that holds the text, for error messages
+     * @throws KvorumException INVALID_REQUEST if the text is not a TTL, or is out of range
      */
     public static Expiry ttl(String name, String text) {
         return ttl(name, text, TIMES + "or \"" + NONE + "\"");
@@ -66,14 +69,14 @@ public final class ExpiryText {
         return Expiry.after(millis);
     }
 
-    /** As {@link #ttl(String, String)}, where {@code keep} may stand for {@link Expiry#KEEP}. */
+    /** Like {@link #ttl(String, String)}, but also accepts {@code keep} for {@link Expiry#KEEP}. */
     public static Expiry ttlOrKeep(String name, String text) {
         return text.strip().equalsIgnoreCase(KEEP)
                 ? Expiry.KEEP
                 : ttl(name, text, TIMES + "\"" + NONE + "\" or \"" + KEEP + "\"");
     }
 
-    /** What {@link #ttlOrKeep} reads as this. */
+    /** Formats a TTL in a form that {@link #ttlOrKeep} parses. */
     public static String ttl(Expiry expiry) {
         if (expiry.equals(Expiry.KEEP)) {
             return KEEP;
@@ -82,10 +85,10 @@ public final class ExpiryText {
     }
 
     /**
-     * The moment at which a value ends.
+     * Parses an absolute expiry time.
      *
-     * @param name what says so
-     * @throws KvorumException INVALID_REQUEST when the text is no moment, or one out of range
+     * @param name the field or parameter that holds the text, for error messages
+     * @throws KvorumException INVALID_REQUEST if the text is not a timestamp, or is out of range
      */
     public static Expiry moment(String name, String text) {
         long millis;
@@ -105,7 +108,7 @@ public final class ExpiryText {
                 + " and 9999, got \"" + text + "\"; for a duration, use \"ttl\"");
     }
 
-    /** A moment in milliseconds since 1970, as answers show it. */
+    /** Formats a time, given in milliseconds since 1970, as responses show it. */
     public static String moment(long millis) {
         Spelt last = lastMoment;
         if (last.millis() != millis) {

@@ -3,9 +3,12 @@ package io.kvorum.version;
 import java.util.function.LongSupplier;
 
 /**
- * Mints hybrid timestamps that grow and that exceed everything this node has seen. It ignores what lies so far ahead of the
- * wall clock that other nodes would refuse it: that comes from a clock that was wrong, and must not outlast its correction.
- * Not thread-safe: it lives on the storage loop.
+ * A hybrid logical clock: it issues increasing timestamps that exceed every timestamp this node has seen.
+ *
+ * <p>The exception is a timestamp so far ahead of the wall clock that other nodes would refuse it. Such a timestamp
+ * comes from a wrong clock, and is ignored so that the error does not persist after that clock is corrected.
+ *
+ * <p>Not thread-safe: confined to the storage loop.
  */
 public final class HybridClock {
     private final LongSupplier wallMillis;
@@ -13,8 +16,8 @@ public final class HybridClock {
     private HybridTimestamp last = HybridTimestamp.ZERO;
 
     /**
-     * @param wallMillis the wall clock, milliseconds since 1970; may jump both ways
-     * @param maxAheadMillis how far ahead of it a timestamp may lie to be believed
+     * @param wallMillis the wall clock, in milliseconds since 1970; may jump in either direction
+     * @param maxAheadMillis how far a timestamp may be ahead of the wall clock and still be trusted
      */
     public HybridClock(LongSupplier wallMillis, long maxAheadMillis) {
         this.wallMillis = wallMillis;
@@ -22,8 +25,8 @@ public final class HybridClock {
     }
 
     /**
-     * A timestamp greater than {@code floor}, whatever that is, and than all that this clock minted or observed and that is
-     * not too far ahead.
+     * Issues the next timestamp. It always exceeds {@code floor}, and also everything that this clock has issued or
+     * observed, unless that is too far ahead of the wall clock.
      */
     public HybridTimestamp tick(HybridTimestamp floor) {
         HybridTimestamp wall = HybridTimestamp.ofMillis(Math.max(0, wallMillis.getAsLong()));
@@ -33,26 +36,26 @@ public final class HybridClock {
         return last;
     }
 
-    /** Takes note of a timestamp from elsewhere, so that the next one minted here exceeds it. */
+    /** Records a timestamp from elsewhere, so that the next timestamp issued here exceeds it. */
     public void observe(HybridTimestamp seen) {
         last = last.max(seen);
     }
 
     /**
-     * What time it is, in milliseconds since 1970: that of what this clock minted or observed last, when that is ahead of the wall clock but
-     * not too far to be believed.
+     * The current time, in milliseconds since 1970. This is the wall clock, or the time of {@link #last} if that is
+     * ahead by no more than the limit.
      */
     public long millis() {
         long wall = Math.max(0, wallMillis.getAsLong());
         return last.millis() > wall && last.millis() - wall <= maxAheadMillis ? last.millis() : wall;
     }
 
-    /** How far the timestamp lies ahead of the wall clock, in milliseconds; 0 when it does not. */
+    /** How many milliseconds the timestamp is ahead of the wall clock; 0 if it is not ahead. */
     public long aheadMillis(HybridTimestamp timestamp) {
         return Math.max(0, timestamp.millis() - wallMillis.getAsLong());
     }
 
-    /** What was minted last, or the greatest observed since. */
+    /** The last timestamp issued, or the greatest one observed since then. */
     public HybridTimestamp last() {
         return last;
     }

@@ -55,9 +55,9 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
     }
 
     /**
-     * Reads what {@link #toString()} wrote.
+     * Parses the output of {@link #toString()}.
      *
-     * @throws IllegalArgumentException when the text is not exactly of that form
+     * @throws IllegalArgumentException if the text does not have exactly that form
      */
     public static HybridTimestamp parse(String text) {
         int dot = text.length() - LOGICAL_DIGITS - 1;
@@ -72,7 +72,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
         return of(millis, (int) logical);
     }
 
-    /** As {@link #parse}, but the counter may be left out. */
+    /** Like {@link #parse}, but the counter may be omitted. */
     public static HybridTimestamp parseOrMillis(String text) {
         return text.isEmpty() || text.indexOf('.') >= 0 ? parse(text) : ofMillis(digits(text, 0, text.length()));
     }
@@ -123,7 +123,7 @@ public record HybridTimestamp(long packed) implements Comparable<HybridTimestamp
 
     @Override
     public String toString() {
-        // Part of every answer, and joining texts costs more than the digits do.
+        // Every response contains a timestamp, and string concatenation costs more than writing the digits by hand.
         byte[] text = new byte[LONGEST];
         int at = LONGEST;
         int rest = logical();

@@ -1,10 +1,12 @@
 package io.kvorum.version;
 
 /**
- * What nodes may write to disk and to each other, in numbered steps: each level adds something that a build of the level before
- * does not understand. It says when a new form may be written. Reading does not depend on it: a node reads all that it knows.
+ * A numbered version of the disk and wire formats. Each level adds something that builds of the previous level do not
+ * understand. The cluster's level decides only what a node may write; a node always reads every format that its build
+ * knows.
  *
- * <p>Levels are added at the end, and never changed: directories and members tell their numbers.
+ * <p>Levels are appended and never changed, because their numbers are stored in data directories and exchanged between
+ * members.
  */
 public enum Level {
     RELEASED(1, "nodes use the formats of the first release"),
@@ -22,12 +24,12 @@ public enum Level {
         this.added = added;
     }
 
-    /** What stands on disk and in calls: 1 for the first level, and one more for each that follows. */
+    /** The number used on disk and between nodes. Levels are numbered consecutively from 1. */
     public int number() {
         return number;
     }
 
-    /** What the level added, as a clause for people. */
+    /** What the level added, as a clause for messages to operators. */
     public String added() {
         return added;
     }

@@ -1,6 +1,9 @@
 package io.kvorum.version;
 
-/** Bytes that should be a record, a token or a log line and are not; the message says what was wrong with them. */
+/**
+ * Thrown when bytes cannot be decoded as the expected record, token or log line. The message says what is wrong with
+ * them.
+ */
 public final class MalformedRecordException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -21,7 +24,7 @@ public final class MalformedRecordException extends Exception {
         return new MalformedRecordException(message, false);
     }
 
-    /** Whether the bytes were changed on their way, rather than written wrong. */
+    /** Whether the bytes were corrupted after they were written, rather than written incorrectly. */
     public boolean checksumFailed() {
         return checksumFailed;
     }

@@ -3,20 +3,25 @@ package io.kvorum.version;
 import java.util.List;
 
 /**
- * Until when a record has to be known after all that it holds has ended. What it replaced may be left on a replica that missed the
- * writes, and must not come back from there. So a write is needed until it ends itself, and longer when it replaced one that would have
- * lasted longer: then {@link Attribute#NEEDED_UNTIL} stands beside the key. Most values that end never need it, for whoever prolongs a
- * session replaces what ends sooner.
+ * The rules for how long a record is <em>needed</em>, that is, how long it must be kept even if all its values have
+ * expired.
  *
- * <p>A delete is a write too. One that replaces only what ends says so by {@link Attribute#EXPIRES}, and is needed no longer than that.
+ * <p>A replica that missed a write may still hold the value that the write replaced. If the record were purged too
+ * early, that old value could come back. So a write is needed until it expires itself, or until the value that it
+ * replaced would have expired, whichever is later. The latter time is stored in the key's
+ * {@link Attribute#NEEDED_UNTIL}. Most expiring values never need that attribute: extending a session, for example,
+ * replaces a value that expires sooner.
  *
- * <p>The attribute says nothing while a write that is there is needed as long anyway. So it is the same on all replicas that have seen
- * the same, whatever the order, and a record that lasts never has it.
+ * <p>A delete is a write too. If it replaces only expiring values, its tombstone gets their expiry in
+ * {@link Attribute#EXPIRES}, and is not needed after that time.
+ *
+ * <p>{@code neededUntil} is dropped whenever a current sibling is needed at least as long anyway. Replicas that have
+ * seen the same writes therefore agree on it, whatever the order, and a record that never expires never has it.
  */
 public final class Needed {
     private Needed() {}
 
-    /** Until when the last of these siblings is needed for itself; 0 without any. */
+    /** The latest time until which any of the siblings is needed for its own sake; 0 if there are none. */
     private static long until(List<Sibling> siblings) {
         long until = 0;
         for (Sibling sibling : siblings) {
@@ -30,7 +35,8 @@ public final class Needed {
     }
 
     /**
-     * Until when a write is needed for itself. One that had ended when it was made still wins over what was written before.
+     * Until when a write is needed for its own sake. That is never before its timestamp, because a write that is
+     * already expired when it is made must still win over earlier writes.
      *
      * @param expiresMillis see {@link Sibling#expiresMillis}
      */
@@ -38,12 +44,15 @@ public final class Needed {
         return Math.max(expiresMillis, written.millis());
     }
 
-    /** Until when somebody has to know a record of these parts. */
+    /** Until when a record with these siblings and key attributes is needed. */
     static long until(List<Sibling> siblings, Attributes ofKey) {
         return siblings.isEmpty() ? Expiry.NEVER_MILLIS : Math.max(until(siblings), untilOf(ofKey));
     }
 
-    /** Until when a key's record is needed because of its attributes: for ever when one of them is none that we know. */
+    /**
+     * Until when a record is needed because of its key attributes. Any attribute other than {@code neededUntil} means
+     * forever.
+     */
     public static long untilOf(Attributes ofKey) {
         if (ofKey.isEmpty()) {
             return 0;
@@ -56,19 +65,19 @@ public final class Needed {
     }
 
     /**
-     * The key's attributes after one of its states became another.
+     * The key's attributes after a write or a merge, with {@link Attribute#NEEDED_UNTIL} brought up to date.
      *
-     * @param joined those that it had
-     * @param left the siblings that are there now
-     * @param before siblings that were there, and may have been replaced
-     * @param more the same
+     * @param joined the key's attributes so far
+     * @param left the siblings that remain
+     * @param before the siblings of the previous state, which may have been replaced
+     * @param more the incoming siblings, which may have been replaced too
      */
     static Attributes afterwards(Attributes joined, List<Sibling> left, List<Sibling> before, List<Sibling> more) {
         long until = until(left);
         if (until == Expiry.NEVER_MILLIS && joined.isEmpty()) {
             return joined;
         }
-        // What is needed for longer than all that is left cannot be among it.
+        // The remaining siblings need not be filtered out: one that is needed longer than all of them was replaced.
         long replaced = Math.max(untilReplaced(joined), Math.max(until(before), until(more)));
         return replaced > until
                 ? joined.with(Attribute.NEEDED_UNTIL, Long.toString(replaced))
@@ -76,9 +85,10 @@ public final class Needed {
     }
 
     /**
-     * What stands beside a delete.
+     * The attributes of a new tombstone, which expires when the last of the deleted values would have.
      *
-     * @param deleted the siblings that it replaces; without any, others may hold what it is for
+     * @param deleted the siblings that the tombstone replaces. If there are none, it never expires, because other
+     *     replicas may hold the value that the client meant to delete
      */
     static Attributes besideDelete(List<Sibling> deleted) {
         long until = until(deleted);

@@ -10,29 +10,33 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What a reserved key remembers of the writes with an id, as one round reads and changes it. Receipts are an attribute of the sibling that a
- * round writes. So they are stored together with their effect, and are never joined: those of a round that lost vanish with it.
+ * The outcomes of a reserved key's recent writes with an id, which let a retry get the original response instead of
+ * being applied twice. A Paxos round decodes the receipts, changes them, and attaches them to the sibling that it
+ * writes. They are therefore stored atomically with their effect, and are never merged: the receipts of a round that
+ * lost vanish with it.
  *
- * <p>A write without a receipt was either never applied, or {@linkplain #mayHaveForgotten forgotten}. Whatever drops a receipt must keep
- * these apart, by raising the horizon or the client's {@code done} to its birth.
+ * <p>A write is identified by its client and its <em>birth</em>, the time at which the call began (see
+ * {@link WriteId}). A write without a receipt was either never applied, or {@linkplain #mayHaveForgotten forgotten}.
+ * Any code that drops a receipt must keep these cases distinguishable, by raising the horizon or the client's
+ * {@code done} to the write's birth.
  *
- * @see <a href="https://web.stanford.edu/~ouster/cgi-bin/papers/rifl.pdf">Lee et al., Implementing Linearizability at Large Scale and Low
- *     Latency</a>
+ * @see <a href="https://web.stanford.edu/~ouster/cgi-bin/papers/rifl.pdf">Lee et al., Implementing Linearizability at
+ *     Large Scale and Low Latency</a>
  */
 public final class Receipts {
     static final int MAX_CLIENTS = 256;
     static final int MAX_BYTES = 192 * 1024;
 
-    /** By the hash of their names, least recently active first. */
+    /** The clients by the hash of their names, least recently active first. */
     final Map<Long, Client> clients = new LinkedHashMap<>();
-    /** A round may have applied a write that was born up to this time, although it has no receipt. */
+    /** A write that was born up to this time may have been applied even if it has no receipt. */
     HybridTimestamp horizon;
     /** The timestamp of the last plain write that a round found. Plain writes leave no receipt. */
     HybridTimestamp plainHorizon;
 
-    /** One client's part. */
+    /** The receipts of one client. */
     static final class Client {
-        /** By birth; all are later than {@link #done}. */
+        /** The receipts by birth. All births are later than {@link #done}. */
         final NavigableMap<HybridTimestamp, Receipt> receipts = new TreeMap<>();
         /** The client's calls up to this birth have ended. */
         HybridTimestamp done = HybridTimestamp.ZERO;
@@ -53,10 +57,11 @@ public final class Receipts {
     }
 
     /**
-     * What a round starts from. A record without the attribute may have lost it, so its own age is the horizon.
+     * The receipts that a round starts from. A record without receipts may have lost them, so its own age serves as the
+     * horizon.
      *
-     * @param found the join of what a majority held before it promised
-     * @param floorMillis the highest promise floor of that majority: older receipts may have been purged
+     * @param found the merged state that a majority held before it promised
+     * @param floorMillis the highest promise floor in that majority; older receipts may have been purged
      */
     public static Receipts of(Versioned found, long floorMillis) {
         Receipts receipts = ReceiptsCodec.decode(found.last());
@@ -70,13 +75,16 @@ public final class Receipts {
         return receipts;
     }
 
-    /** Null if the write has no receipt. */
+    /** The write's receipt, or null if it has none. */
     public Receipt get(long client, HybridTimestamp birth) {
         Client known = clients.get(client);
         return known == null ? null : known.receipts.get(birth);
     }
 
-    /** Whether a round may have applied this write although it has no receipt, or its client has stopped waiting for it. */
+    /**
+     * Whether a missing receipt proves nothing: a round may have applied the write anyway, or its client has stopped
+     * waiting for it.
+     */
     public boolean mayHaveForgotten(long client, HybridTimestamp birth) {
         Client known = clients.get(client);
         return birth.compareTo(known == null ? horizon : horizon.max(known.done)) <= 0;
@@ -106,9 +114,9 @@ public final class Receipts {
     }
 
     /**
-     * The state that a round writes, with these receipts as far as the limits allow.
+     * Attaches these receipts to the state that a round is about to write, dropping old ones to stay within the limits.
      *
-     * @param oldestMillis receipts of writes that were born earlier are dropped
+     * @param oldestMillis receipts of writes that were born before this time are dropped
      */
     public Versioned attachTo(Versioned next, long oldestMillis) {
         HybridTimestamp oldest = HybridTimestamp.ofMillis(Math.max(0, oldestMillis));
@@ -143,7 +151,10 @@ public final class Receipts {
         }
     }
 
-    /** Whether stripping an idle record is worth a write: it remembers several writes, or a value that the key no longer holds. */
+    /**
+     * Whether removing an idle record's receipts is worth a write: they cover several writes, or contain a value that
+     * the key no longer holds.
+     */
     public static boolean areWorthStripping(Versioned state) {
         Receipts receipts = state.siblings().size() == 1 ? ReceiptsCodec.decode(state.last()) : null;
         if (receipts == null || receipts.clients.isEmpty()) {
@@ -160,7 +171,7 @@ public final class Receipts {
                         && (last.isTombstone() || !last.dot().equals(only.dot())));
     }
 
-    /** The state without its receipts. It wins every merge with the state that has them. */
+    /** The state without its receipts. The result wins every merge with the state that still has them. */
     public static Versioned stripped(Versioned state) {
         return withAttributes(state, state.last().attributes().without(Attribute.RECEIPTS));
     }

@@ -9,16 +9,16 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The text of {@link Attribute#RECEIPTS}. It is base64 of
- *
+ * The encoding of {@link Receipts} as the text of {@link Attribute#RECEIPTS}. The text is base64 of
  * <pre>
  * base (8 bytes), horizon, plain horizon, client*
  * client:  hash (8 bytes), done, count, receipt*
  * receipt: birth, checksum (4 bytes), timestamp, flags, [actor, counter], [expiry], [value], [content type]
  * </pre>
  *
- * <p>Every round of a key writes all of this, so it is compact. Numbers are varints, and times are distances from the base. An actor is
- * an index into those named so far, which begin with the sibling's own; the next free index is followed by a new name.
+ * <p>Every round of a key rewrites the whole text, so the format is compact. Numbers are varints, and times are
+ * distances from the base. An actor is an index into the actors named so far, of which the sibling's own is the first.
+ * The next unused index introduces a new actor, and is followed by its name.
  */
 final class ReceiptsCodec {
     private static final int APPLIED = 1;
@@ -27,10 +27,10 @@ final class ReceiptsCodec {
     private static final int VALUE = 8;
     private static final int JSON = 16;
     private static final int TYPE = 32;
-    /** Room for a client's or a receipt's numbers. */
+    /** Enough buffer space for the numeric fields of one client or one receipt. */
     private static final int NUMBERS_BYTES = 128;
 
-    /** No text of a single receipt without a value is longer. */
+    /** An upper bound on the length of a text that has a single receipt without a value. */
     private static final int LONGEST_BARE_TEXT = 160;
 
     private final List<String> actors = new ArrayList<>(1);
@@ -126,7 +126,10 @@ final class ReceiptsCodec {
         }
     }
 
-    /** Null if there are no receipts or they are unreadable, which is as safe as their loss. */
+    /**
+     * The sibling's receipts, or null if it has none or they are unreadable. Treating unreadable receipts as lost is
+     * safe.
+     */
     static Receipts decode(Sibling ownerOrNull) {
         String text = ownerOrNull == null ? null : ownerOrNull.attributes().text(Attribute.RECEIPTS);
         if (text == null || !ownerOrNull.isOfRound()) {

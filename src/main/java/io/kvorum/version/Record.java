@@ -3,26 +3,26 @@ package io.kvorum.version;
 import java.util.Objects;
 
 /**
- * One key with all that a replica knows of it, and its one encoding: the line that goes into the log, over the wire and
- * into the snapshot. It is made when first asked for; two threads that ask at once make the same one.
+ * A key with everything that a replica knows about it. A record has one encoding, its <em>line</em>, which is used in
+ * the log, on the wire and in snapshots. The line is built on first use; threads that race build identical lines.
  */
-@SuppressWarnings("JavaLangClash") // the word that logs and replication use; always imported by name
+@SuppressWarnings("JavaLangClash") // the term that logs and replication use; always imported by name
 public final class Record {
     /**
-     * A record whose line, or a value, has more bytes than this is large: it waits for its turn and travels apart, so that
-     * small ones need not wait for it.
+     * The size above which a line or a value counts as large. Large records are throttled and sent in separate calls,
+     * so that they do not delay small ones.
      */
     public static final int SMALL_BYTES = 64 * 1024;
 
     private final String key;
     private final Versioned versioned;
-    /** Volatile, so that a thread which sees it sees its bytes. */
+    /** Volatile, so that a thread that sees the array also sees its contents. */
     private volatile byte[] line;
 
     /**
-     * Used by {@link RecordCodec}, which alone makes sure that the line says what the parts say.
+     * For {@link RecordCodec}, which is responsible for the line matching the key and the state.
      *
-     * @param line null to encode it when it is needed
+     * @param line null to encode the line on first use
      */
     Record(String key, Versioned versioned, byte[] line) {
         this.key = Objects.requireNonNull(key, "key");
@@ -30,7 +30,6 @@ public final class Record {
         this.line = line;
     }
 
-    /** A record of these parts. */
     public static Record of(String key, Versioned versioned) {
         return new Record(key, versioned, null);
     }
@@ -43,7 +42,7 @@ public final class Record {
         return versioned;
     }
 
-    /** The encoded line without its newline; shared, never to be modified. */
+    /** The encoded line without its newline. The array is shared and must not be modified. */
     public byte[] line() {
         byte[] made = line;
         if (made == null) {

@@ -19,22 +19,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A record as one line of JSON, the same in the log, on the wire and inside the snapshot:
- *
+ * The encoding of a record as one line of JSON, which is the same in the log, on the wire and in snapshots:
  * <pre>{"key":"hello","siblings":[{"dot":["node1@5f0c2a9be1d34c77",17],"timestamp":"1763846033123.00000","value":"world"}],
  * "context":{"node1@5f0c2a9be1d34c77":17},"checksum":"1c291ca3"}</pre>
  *
- * <p>A value that is valid UTF-8 stands in {@code value}, any other in {@code base64}; {@code type} is the content type
- * it came with, absent for the text of a JSON body; a tombstone has {@code "tombstone":true} instead. {@link Attributes} follow,
- * if there are any; those of the key stand behind the context. {@link RecordFields} has all fields in their order. The encoding of a
- * state is unique, so replicas that agree hold equal bytes. Thread-safe.
+ * <p>A value that is valid UTF-8 is stored in {@code value}, and any other in {@code base64}. A tombstone has
+ * {@code "tombstone":true} instead. {@code type} is the content type that the value was written with, and is absent for
+ * text from a JSON body. A sibling's {@link Attributes} come last in the sibling, and the key's come after the context.
+ * {@link RecordFields} lists all fields in order.
+ *
+ * <p>The encoding is canonical, so replicas that agree hold identical bytes. Thread-safe.
  */
 public final class RecordCodec {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    // Bytes are bounded where they enter; the parser need not know a second limit.
+                    // Sizes are limited where bytes enter the node, so the parser needs no second limit.
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNestingDepth(8)
                     .build())
@@ -42,23 +43,26 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** The line, without a newline, checksum minted. */
+    /** Encodes a record as a line with a checksum and without a newline. */
     public static byte[] encode(String key, Versioned versioned) {
         return FastLineWriter.encode(key, versioned);
     }
 
     /**
-     * Reads a line, verifies its checksum, and that it is the one encoding of what it says: the line is kept and passed
-     * on as it came, and log and snapshot know a record by its first bytes.
+     * Decodes a line, and verifies both its checksum and that it is canonical. The latter matters because the line is
+     * stored and forwarded as it arrived, and because the log and snapshots recognize a record by its first bytes.
      *
-     * @param line without newline; kept by the record, not to be modified afterwards
-     * @throws MalformedRecordException when the checksum fails, the content is not a record or is spelt in another way
+     * @param line without its newline; the record keeps the array, so the caller must not modify it afterwards
+     * @throws MalformedRecordException if the checksum fails, or the line is not a record in canonical form
      */
     public static Record decode(byte[] line) throws MalformedRecordException {
         return decode(line, true);
     }
 
-    /** The same for a line that this node has encoded or decoded before, whose checksum therefore proves its spelling. */
+    /**
+     * Decodes a line that this node has encoded or decoded before. The checksum then suffices to prove that the line is
+     * canonical.
+     */
     public static Record decodeAgain(byte[] line) throws MalformedRecordException {
         return decode(line, false);
     }
@@ -81,7 +85,7 @@ public final class RecordCodec {
         return record;
     }
 
-    /** Any record, in any spelling. */
+    /** The slow path, which parses any record, canonical or not. */
     static Record parse(byte[] line) throws MalformedRecordException {
         try (JsonParser json = JSON.createParser(line)) {
             expect(json.nextToken(), JsonToken.START_OBJECT);
@@ -142,7 +146,7 @@ public final class RecordCodec {
         return new Sibling(dot, timestamp, bytes == null ? null : new Value(bytes, type), attributes);
     }
 
-    /** The fields from the current one on, up to the end of the object or its checksum. */
+    /** Reads attributes from the current field up to the end of the object or its checksum. */
     private static Attributes attributes(JsonParser json) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         while (json.currentToken() == JsonToken.FIELD_NAME

@@ -4,25 +4,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * 128 bits that tell all that a record says from all else that a record of its key could say: the same on every node that
- * holds the same, whoever wrote it. A replica that is told it need not send a record which the asker holds already.
+ * A 128-bit digest of a key's state. Nodes that hold the same state compute the same digest, whichever node wrote it. A
+ * coordinator sends its digest with a read, so that a replica with the same state need not send the record back.
  *
  * @param high the first 64 bits
  * @param low the last 64 bits
- * @see <a href="https://docs.datastax.com/en/cassandra-oss/3.0/cassandra/dml/dmlClientRequestsRead.html">Digest requests</a>
- *     in Cassandra, where the digest comes back and a second call fetches what differs
+ * @see <a href="https://docs.datastax.com/en/cassandra-oss/3.0/cassandra/dml/dmlClientRequestsRead.html">Digest
+ *     requests</a> in Cassandra, where the replica returns the digest instead, and a second call fetches what differs
  */
 public record RecordDigest(long high, long low) {
     private static final int DIGITS = 16;
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    /** Characters of {@link #toString}. */
+    /** The length of {@link #toString}. */
     public static final int TEXT_LENGTH = 2 * DIGITS;
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when it is anything else than 32 hexadecimal digits
+     * @throws IllegalArgumentException unless the text is 32 hexadecimal digits
      */
     public static RecordDigest parse(String text) {
         if (text.length() != TEXT_LENGTH) {
@@ -40,7 +40,7 @@ public record RecordDigest(long high, long low) {
         return new String(ascii(), StandardCharsets.ISO_8859_1);
     }
 
-    /** The bytes of {@link #toString}, for a fetch, which needs no string of them. */
+    /** {@link #toString} as ASCII bytes, which spares a fetch request from building a string. */
     public byte[] ascii() {
         byte[] text = new byte[TEXT_LENGTH];
         for (int i = 0, shift = Long.SIZE - 4; i < DIGITS; i++, shift -= 4) {

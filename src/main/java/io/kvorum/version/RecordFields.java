@@ -4,24 +4,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The fields of a record, in the order in which its line has them:
- *
+ * The field names of a record's line. The fields appear in this order:
  * <pre>
  * key
- * siblings, each of them
+ * siblings, each with
  *     dot
  *     timestamp
  *     value, or base64, or tombstone
- *     type, if the value came with one
+ *     type, if the value was written with one
  *     the sibling's {@link Attributes}
  * context
  * the key's {@link Attributes}
  * checksum
  * </pre>
  *
- * <p>{@link FastLineWriter} and {@link FastLineBuffer} write records by these names, and {@link FastLine} reads them; they share the
- * pieces of a line that stand in {@link FastLineWriter}. {@link RecordCodec} parses what that reader refuses. The packed form and the
- * digests are in {@code storage.table.Packer}. A new thing beside a value or a key is an attribute, and needs no change in any of them.
+ * <p>On the fast path, {@code FastLineWriter} and {@code FastLineBuffer} write these fields and {@code FastLine} reads
+ * them, all using the line fragments defined in {@code FastLineWriter}. {@link RecordCodec} parses the lines that the
+ * fast path rejects. The packed form and the digests are in {@code storage.table.Packer}. New data on a value or a key
+ * should be an attribute, which needs no change in any of these classes.
  */
 public final class RecordFields {
     static final String KEY = "key";
@@ -35,7 +35,7 @@ public final class RecordFields {
     static final String CONTEXT = "context";
     static final String CHECKSUM = "checksum";
 
-    /** What the line of each record begins with, and no other line. */
+    /** The prefix of every record's line. No other kind of line begins this way. */
     public static final String BEGINNING = "{\"" + KEY + "\":";
 
     private static final byte[][] NAMES = Arrays.stream(
@@ -45,7 +45,7 @@ public final class RecordFields {
 
     private RecordFields() {}
 
-    /** Whether one of the fields above has this name, which stands among other bytes: no attribute can have it. */
+    /** Whether the byte range is the name of a record field, which no attribute may use. */
     static boolean isTaken(byte[] bytes, int from, int to) {
         for (byte[] name : NAMES) {
             if (Arrays.equals(name, 0, name.length, bytes, from, to)) {

@@ -1,8 +1,12 @@
 package io.kvorum.version;
 
 /**
- * What may go of a reserved key, and when. Its value goes soon after it has expired. The rest goes soon after the last round, unless a
- * plain write of the key could come back: no promise floor refuses that one, because it cannot be told from a write of any other key.
+ * The rules for purging a <em>reserved</em> key, which is a key with a Paxos promise. Its value is dropped soon after
+ * it expires. The rest of the record is purged soon after the last round, and the node-wide promise floor then stands
+ * in for the key's promise.
+ *
+ * <p>The purge must wait while an earlier plain write of the key could reappear. The floor cannot reject such a write,
+ * because it looks like a write to any key that was never reserved.
  */
 public final class ReservedKeys {
     private ReservedKeys() {}
@@ -15,7 +19,10 @@ public final class ReservedKeys {
                 && state.last().isOver(wallMillis);
     }
 
-    /** Whether the key's last write is a plain one. A minority may have promised since, and then no other replica need know of it. */
+    /**
+     * Whether the key's last write is a plain one. Even a reserved key can have one: a minority may have promised since
+     * that write, without the other replicas knowing.
+     */
     public static boolean holdsPlainWrite(Versioned state) {
         return state.last() != null && !state.last().isOfRound();
     }
@@ -26,8 +33,8 @@ public final class ReservedKeys {
     }
 
     /**
-     * Since when nothing has happened to a reserved key that holds no value, in milliseconds since 1970. {@link Expiry#NEVER_MILLIS} for
-     * all other keys, and for those that have to be kept as long as any tombstone.
+     * Since when a reserved key without a value has been idle, in milliseconds since 1970. Returns
+     * {@link Expiry#NEVER_MILLIS} for all other keys, and for those that must be kept as long as an ordinary tombstone.
      */
     public static long unusedSinceMillis(Versioned state) {
         Attributes unknown = state.attributes()
@@ -42,20 +49,21 @@ public final class ReservedKeys {
             if (!sibling.isTombstone() || !sibling.isOfRound()) {
                 return Expiry.NEVER_MILLIS;
             }
-            // By then every replica has dropped the value, so the first attempt at a purge succeeds.
+            // Counting from the expiry lets every replica drop the value first, so the first purge attempt succeeds.
             long expires = sibling.expiresMillis();
             since = expires == Expiry.NEVER_MILLIS ? since : Math.max(since, expires);
         }
         return since;
     }
 
-    /** Until when the plain writes that a round found in this state could show themselves again; 0 when it found none. */
+    /** Until when a plain write that a round found in this state could reappear; 0 if the round found none. */
     public static long plainUntilMillis(Versioned found) {
-        // A promise hides what a plain write replaced, and then the record says that it is needed for ever.
+        // A promise erases how long the values that a plain write replaced are needed, so that record reports
+        // "forever".
         return holdsPlainWrite(found) ? found.neededUntilMillis() : 0;
     }
 
-    /** The state of a key that had a plain write which could show itself until this time. */
+    /** The state with {@link Attribute#PLAIN_UNTIL} raised to at least this time. */
     public static Versioned withPlainUntil(Versioned state, long millis) {
         return millis <= state.attributes().plainUntilMillis()
                 ? state

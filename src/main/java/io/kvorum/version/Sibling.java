@@ -3,16 +3,18 @@ package io.kvorum.version;
 import java.util.Objects;
 
 /**
- * One write that no other known write has replaced.
+ * One version of a key: a write that no other known write has replaced.
  *
- * <p>The natural order is the order of last-write-wins: by timestamp, then that of a round, then by how often only the end of the value
- * changed, then actor, then counter. It is total over different dots, and it extends causality because a timestamp exceeds all that its write replaced. A change of
- * the end keeps the timestamp instead, so that it comes before every write which replaced the same.
+ * <p>The natural order is that of last-write-wins. It compares timestamps, then prefers a Paxos round's write to a
+ * plain one, then compares the number of expiry changes, the actor and the counter. The order is total over distinct
+ * dots. It also respects causality, because a write's timestamp exceeds those of all the writes that it replaced. An
+ * expiry change is the exception: it keeps the value's timestamp, so that it loses to every other write that replaced
+ * the same value.
  *
- * @param dot its birth mark
- * @param timestamp when it was minted
- * @param value what was written, or null for a tombstone
- * @param attributes what else was written; belongs to the dot as the value does
+ * @param dot the write's unique id
+ * @param timestamp when the write was made
+ * @param value the value written, or null for a tombstone
+ * @param attributes the write's metadata, which belongs to the dot just as the value does
  */
 public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attributes attributes)
         implements Comparable<Sibling> {
@@ -41,29 +43,35 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         return new Sibling(dot, timestamp, null, attributes.without(Attribute.JSON));
     }
 
-    /** Whether a round wrote it. Rounds write one dot again and again, each time with a later timestamp. */
+    /**
+     * Whether a Paxos round wrote this sibling. Rounds may rewrite the same dot many times, each time with a later
+     * timestamp.
+     */
     public boolean isOfRound() {
         return attributes.sayRound();
     }
 
-    /** The same as the round of this timestamp writes it. */
+    /** This sibling as the round with the given ballot writes it. */
     Sibling inRound(HybridTimestamp round) {
         return new Sibling(dot, round, value, isOfRound() ? attributes : attributes.with(Attribute.ROUND, "true"));
     }
 
-    /** When the value ends, in milliseconds since 1970; {@link Expiry#NEVER_MILLIS} when it lasts. */
+    /** When the value expires, in milliseconds since 1970; {@link Expiry#NEVER_MILLIS} if it never does. */
     public long expiresMillis() {
         return attributes.isEmpty()
                 ? Expiry.NEVER_MILLIS
                 : Attributes.expiresMillis(attributes.fields(), 0, attributes.fields().length);
     }
 
-    /** Whether the value has ended at this time: from then on nobody is shown it. */
+    /** Whether the value has expired by this time, and must no longer be shown to clients. */
     public boolean isOver(long nowMillis) {
         return expiresMillis() <= nowMillis;
     }
 
-    /** Whether another write brought the same. A write that is sent again ends a little later than the first time. */
+    /**
+     * Whether the other write has the same content. Expiry times may differ, because a resent write expires a little
+     * later than the original.
+     */
     boolean saysTheSameAs(Sibling other) {
         return Objects.equals(value, other.value)
                 && (attributes.equals(other.attributes) || (ends() == other.ends() && said().equals(other.said())));
@@ -73,7 +81,7 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
         return expiresMillis() != Expiry.NEVER_MILLIS;
     }
 
-    /** What stands beside the value, but for its end. */
+    /** The attributes, except for those about expiry. */
     private Attributes said() {
         return attributes.without(Attribute.EXPIRES).without(Attribute.END_CHANGES);
     }
@@ -92,7 +100,8 @@ public record Sibling(Dot dot, HybridTimestamp timestamp, Value value, Attribute
             return byChanges;
         }
         int byDot = dot.compareTo(other.dot);
-        // One dot with and without its value: a replica has dropped the expired value, and no merge may bring it back.
+        // For the same dot, the tombstone wins: a replica has dropped the expired value, and no merge may bring it
+        // back.
         int byValue = byDot != 0 ? byDot : Boolean.compare(isTombstone(), other.isTombstone());
         // Nor may a merge bring back receipts that a replica has stripped.
         return byValue != 0

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.util.TreeMap;
 
 /**
- * Reads JSON that Kvorum itself wrote, where every field has its place: anything else is refused with what was expected
- * and what was found. Each method throws {@link IllegalArgumentException} for that, and {@link IOException} where the
- * bytes are no JSON at all.
+ * Helpers for parsing JSON that Kvorum itself wrote, in which the fields have a fixed order. On any deviation the
+ * helpers throw an {@link IllegalArgumentException} that says what was expected and what was found. They throw
+ * {@link IOException} if the input is not JSON at all.
  */
 public final class StrictJson {
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -27,7 +27,10 @@ public final class StrictJson {
         T read(JsonParser json) throws IOException;
     }
 
-    /** Reads an object that a checksum closes; {@code what} names it in the refusal. */
+    /**
+     * Verifies the checksum that ends a JSON object, and parses the object. {@code what} names the object in error
+     * messages.
+     */
     public static <T> T readSealed(byte[] line, String what, Members<T> members) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
             throw MalformedRecordException.checksum("the checksum does not match");
@@ -40,7 +43,7 @@ public final class StrictJson {
         }
     }
 
-    /** Refuses a token other than the expected one; null stands for the end of the input. */
+    /** Throws unless the token is the expected one. Null stands for the end of the input. */
     public static void expect(JsonToken found, JsonToken expected) {
         if (found != expected) {
             throw new IllegalArgumentException("expected " + describe(expected) + ", got " + describe(found));
@@ -60,7 +63,7 @@ public final class StrictJson {
         };
     }
 
-    /** Moves to the field of this name. */
+    /** Advances to the next field, which must have this name. */
     public static void field(JsonParser json, String name) throws IOException {
         json.nextToken();
         requireField(json, name);
@@ -74,31 +77,34 @@ public final class StrictJson {
         }
     }
 
-    /** The text of the next field, which has this name. */
+    /** Reads the next field, which must be a string with this name. */
     public static String textField(JsonParser json, String name) throws IOException {
         field(json, name);
         return text(json);
     }
 
-    /** The next token, a text. An escape can spell what UTF-8 cannot carry; that could never be written again. */
+    /**
+     * Reads the next token as a string. Rejects escapes that UTF-8 cannot encode, because the string could never be
+     * written again.
+     */
     static String text(JsonParser json) throws IOException {
         expect(json.nextToken(), JsonToken.VALUE_STRING);
         return Utf8.requireEncodable(json.getText());
     }
 
-    /** The whole number of the next field, which has this name. */
+    /** Reads the next field, which must be an integer with this name. */
     public static long numberField(JsonParser json, String name) throws IOException {
         field(json, name);
         return number(json);
     }
 
-    /** The next token, a whole number. */
+    /** Reads the next token as an integer. */
     static long number(JsonParser json) throws IOException {
         expect(json.nextToken(), JsonToken.VALUE_NUMBER_INT);
         return json.getLongValue();
     }
 
-    /** The clock in the next field, which has this name. */
+    /** Reads the next field, which must be a vector clock with this name. */
     static VectorClock clockField(JsonParser json, String name) throws IOException {
         field(json, name);
         expect(json.nextToken(), JsonToken.START_OBJECT);
@@ -117,20 +123,20 @@ public final class StrictJson {
         endAfterName(json);
     }
 
-    /** The same when the parser has moved to the last field already. */
+    /** Like {@link #end}, for a parser that has already advanced to the last field. */
     public static void endHere(JsonParser json) throws IOException {
         requireField(json, RecordFields.CHECKSUM);
         endAfterName(json);
     }
 
-    /** The same when the name of the checksum field has been read. */
+    /** Like {@link #end}, for a caller that has already read and checked the name of the checksum field. */
     static void endAfterName(JsonParser json) throws IOException {
         text(json);
         expect(json.nextToken(), JsonToken.END_OBJECT);
         expect(json.nextToken(), null);
     }
 
-    /** What was wrong, on one line and without the parser's idea of where. */
+    /** The first line of the exception's message, without the location that the parser appends. */
     public static String reason(Exception e) {
         String message =
                 String.valueOf(e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage());

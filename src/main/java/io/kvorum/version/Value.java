@@ -9,12 +9,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * What a user stored: bytes with the content type they came with, text, or a JSON document. A JSON string is no document but the
- * text that it says.
+ * A value that a client stored: raw bytes with their content type, text, or a JSON document. A JSON string counts as
+ * text, not as a document.
  *
- * @param bytes the value; shared, never modified after construction
- * @param contentType the type given with raw bytes, or null for the text of a JSON body
- * @param isJson whether the bytes are a JSON document, spelt as it came
+ * @param bytes the content; shared, and never modified after construction
+ * @param contentType the type given with raw bytes, or null for a value from a JSON body
+ * @param isJson whether the bytes are a JSON document, exactly as the client formatted it
  */
 @SuppressWarnings("ArrayRecordComponent") // equality is defined below
 public record Value(byte[] bytes, String contentType, boolean isJson) {
@@ -24,15 +24,15 @@ public record Value(byte[] bytes, String contentType, boolean isJson) {
         Objects.requireNonNull(bytes, "bytes");
     }
 
-    /** Bytes or text. */
+    /** Raw bytes or text, as opposed to a JSON document. */
     public Value(byte[] bytes, String contentType) {
         this(bytes, contentType, false);
     }
 
     /**
-     * The text of a JSON body.
+     * A text value, as from a JSON body.
      *
-     * @throws IllegalArgumentException when the text has an unpaired surrogate, which no UTF-8 can carry
+     * @throws IllegalArgumentException if the text has an unpaired surrogate, which UTF-8 cannot encode
      */
     public static Value text(String text) {
         try {
@@ -45,8 +45,8 @@ public record Value(byte[] bytes, String contentType, boolean isJson) {
     /**
      * A JSON document, or the text of a JSON string.
      *
-     * @param json for example {@code {"colour":"green"}}; kept as it is spelt
-     * @throws IllegalArgumentException when it is not exactly one JSON value
+     * @param json for example {@code {"colour":"green"}}; its formatting is preserved
+     * @throws IllegalArgumentException unless the input is exactly one JSON value
      */
     public static Value json(String json) {
         try {
@@ -57,16 +57,16 @@ public record Value(byte[] bytes, String contentType, boolean isJson) {
     }
 
     /**
-     * The text or document that a member holds which may be any JSON.
+     * The value in a field that may hold any JSON: text for a string, and otherwise a document.
      *
-     * @throws IllegalArgumentException when its text has an unpaired surrogate
+     * @throws IllegalArgumentException if the text has an unpaired surrogate
      */
     public static Value of(JsonFields fields, String member) {
         byte[] document = fields.document(member);
         return document == null ? new Value(fields.utf8(member), null) : new Value(document, null, true);
     }
 
-    /** The value as text when its bytes are valid UTF-8, else null; of a document its JSON. */
+    /** The value as text, or null if its bytes are not valid UTF-8. For a document, this is its JSON. */
     public String asText() {
         return Utf8.decodeOrNull(bytes);
     }

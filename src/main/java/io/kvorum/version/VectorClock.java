@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An immutable map from actor to counter, sorted by actor. As a context it says "every dot of this actor up to this
- * counter has been seen".
+ * A vector clock: an immutable map from actor to counter, sorted by actor. Used as a context, each entry means "every
+ * dot of this actor up to this counter has been seen".
  */
 public final class VectorClock {
     private static final VectorClock EMPTY = new VectorClock(new String[0], new long[0]);
 
-    /** Up to so many actors, and clocks mostly hold a handful, a linear scan beats a binary search. */
+    /** Up to this many actors, a linear scan beats a binary search. Most clocks have only a handful. */
     private static final int FEW = 16;
 
     private final String[] actors;
@@ -48,9 +48,10 @@ public final class VectorClock {
     }
 
     /**
-     * A clock of actors in ascending order and their counters; keeps both arrays.
+     * Creates a clock from parallel arrays, without copying them.
      *
-     * @throws IllegalArgumentException when the order is another, an actor is empty or a counter is below 1
+     * @throws IllegalArgumentException if the actors are not in ascending order, an actor is empty, or a counter is
+     *     below 1
      */
     public static VectorClock ofSorted(String[] actors, long[] counters) {
         for (int i = 0; i < actors.length; i++) {
@@ -103,7 +104,7 @@ public final class VectorClock {
         return get(dot.actor()) >= dot.counter();
     }
 
-    /** The least clock that has seen all that either has seen. */
+    /** The pointwise maximum: the smallest clock that covers both this clock and the other. */
     public VectorClock join(VectorClock other) {
         if (other.actors.length == 0) {
             return this;
@@ -132,7 +133,9 @@ public final class VectorClock {
         return new VectorClock(Arrays.copyOf(joinedActors, size), Arrays.copyOf(joinedCounters, size));
     }
 
-    /** How this clock stands to the other: BEFORE means that the other has seen all of this and more. */
+    /**
+     * Compares the clocks causally. BEFORE means that the other clock has seen everything that this one has, and more.
+     */
     public Causality compare(VectorClock other) {
         boolean more = false;
         boolean less = false;

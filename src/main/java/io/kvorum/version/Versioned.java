@@ -15,11 +15,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * All that a replica knows of one key: the siblings that nothing replaced, the context of everything seen, and the attributes of
- * the key itself, which no write replaces. This is a dotted version vector set, and {@link #merge} is its join: commutative,
- * associative and idempotent, so replay, repair, retries, duplicates and reordering never need a case of their own.
+ * The state of one key at a replica, as a dotted version vector set. It consists of the siblings that no write has
+ * replaced, the context (a vector clock of all writes seen), and the key's own attributes, which writes do not replace.
  *
- * <p>Immutable; siblings are sorted, highest first, so equal states have equal encodings.
+ * <p>{@link #merge} reconciles two states. It is commutative, associative and idempotent, so log replay, repair,
+ * retries, duplicates and reordering need no special cases.
+ *
+ * <p>Immutable. Siblings are sorted, highest first, so that equal states have equal encodings.
  */
 public final class Versioned {
     private static final Versioned EMPTY = new Versioned(VectorClock.empty(), List.of(), Attributes.NONE);
@@ -36,7 +38,7 @@ public final class Versioned {
         this.attributes = attributes;
     }
 
-    /** What a replica knows of a key that it never heard of. */
+    /** The state of a key that the replica knows nothing about. */
     public static Versioned empty() {
         return EMPTY;
     }
@@ -49,8 +51,8 @@ public final class Versioned {
     /**
      * A state from its parts.
      *
-     * @param attributes of the key; they may stand alone
-     * @throws IllegalArgumentException when the context has not seen a sibling's dot, or two siblings share one
+     * @param attributes the key's attributes, which may exist without any sibling
+     * @throws IllegalArgumentException if the context does not cover a sibling's dot, or two siblings have the same dot
      */
     public static Versioned of(VectorClock context, List<Sibling> siblings, Attributes attributes) {
         List<Sibling> sorted = new ArrayList<>(siblings);
@@ -74,12 +76,12 @@ public final class Versioned {
         return new Versioned(context, Collections.unmodifiableList(sorted), attributes);
     }
 
-    /** Everything seen. */
+    /** The vector clock of all writes seen, including the replaced ones. */
     public VectorClock context() {
         return context;
     }
 
-    /** The siblings, tombstones included, highest in the order of last-write-wins first; unmodifiable. */
+    /** The siblings, including tombstones, in descending last-write-wins order; unmodifiable. */
     public List<Sibling> siblings() {
         return siblings;
     }
@@ -89,12 +91,12 @@ public final class Versioned {
         return siblings.stream().filter(sibling -> !sibling.isTombstone()).toList();
     }
 
-    /** The attributes of the key itself; those of a write are its sibling's. */
+    /** The attributes of the key itself. Those of a write are on its sibling. */
     public Attributes attributes() {
         return attributes;
     }
 
-    /** The level that a cluster must have reached before this is written. */
+    /** The level that the cluster must have reached before a node may write this state. */
     public Level level() {
         Level highest = attributes.level();
         for (Sibling sibling : siblings) {
@@ -119,29 +121,33 @@ public final class Versioned {
         return siblings.isEmpty() ? HybridTimestamp.ZERO : siblings.get(0).timestamp();
     }
 
-    /** The replica takes no write that is older than this; {@link HybridTimestamp#ZERO} when it has promised nothing. */
+    /**
+     * The ballot of the Paxos promise, below which the replica accepts no write; {@link HybridTimestamp#ZERO} if there
+     * is none.
+     */
     public HybridTimestamp promised() {
         return attributes.promised();
     }
 
-    /** Whether the key has a promise. Only rounds write such a key. */
+    /** Whether the key has a promise. Only Paxos rounds may write such a key. */
     public boolean isReserved() {
         return promised().packed() > 0;
     }
 
-    /** The sibling that wins under last-write-wins, be it a tombstone; null without any. */
+    /** The sibling that wins under last-write-wins, which may be a tombstone; null if there are no siblings. */
     public Sibling last() {
         return siblings.isEmpty() ? null : siblings.get(0);
     }
 
-    /** When the key was last written or promised. Its age counts from then. */
+    /** When the key was last written or promised. The key's age counts from this time. */
     public HybridTimestamp latest() {
         return maxTimestamp().max(promised()).max(attributes.timestamp(Attribute.ROUNDS_AFTER));
     }
 
     /**
-     * A state that keeps a replica from promising rounds up to this timestamp, without reserving the key. It announces a plain write of
-     * that timestamp, and leaves no trace once that write or anything later has arrived.
+     * A barrier state: merging it keeps a replica from promising ballots up to the timestamp, without reserving the
+     * key. The barrier announces a plain write with that timestamp, and disappears once that write or anything later
+     * arrives.
      */
     public static Versioned barringRoundsUpTo(HybridTimestamp timestamp) {
         return new Versioned(
@@ -155,12 +161,12 @@ public final class Versioned {
                 : this;
     }
 
-    /** This state with that promise, unless it has a later one. */
+    /** This state with a promise for the ballot, unless it already has that promise or a later one. */
     public Versioned promising(HybridTimestamp round) {
         if (round.compareTo(promised()) <= 0) {
             return this;
         }
-        // How long a reserved key is kept is decided by ReservedKeys.
+        // The neededUntil attribute is dropped because ReservedKeys decides how long a reserved key is kept.
         return new Versioned(
                         context,
                         siblings,
@@ -168,13 +174,16 @@ public final class Versioned {
                 .withoutPassedBarrier();
     }
 
-    /** What the round of this timestamp writes after it found this state: a new sibling, or once more the one that is there. */
+    /**
+     * The state that the round with this ballot proposes after finding this state. The sibling is either new or the
+     * current one, rewritten.
+     */
     public Versioned afterRound(HybridTimestamp round, Sibling next) {
         return new Versioned(context.join(VectorClock.of(next.dot())), List.of(next.inRound(round)), attributes)
                 .promising(round);
     }
 
-    /** When the first of its values expires; {@link Expiry#NEVER_MILLIS} if none does. */
+    /** When the first of the values expires; {@link Expiry#NEVER_MILLIS} if none does. */
     public long firstExpiryMillis() {
         long first = Expiry.NEVER_MILLIS;
         for (Sibling sibling : siblings) {
@@ -183,7 +192,7 @@ public final class Versioned {
         return first;
     }
 
-    /** This state with tombstones in place of these values. No merge brings them back. */
+    /** This state with the matching values replaced by tombstones. No merge brings those values back. */
     public Versioned withoutValues(Predicate<Sibling> dropped) {
         return new Versioned(
                 context,
@@ -193,7 +202,7 @@ public final class Versioned {
                 attributes);
     }
 
-    /** Whether a value has ended at this time, which nobody is shown any more. */
+    /** Whether any sibling has expired by this time. */
     public boolean hasExpired(long nowMillis) {
         for (Sibling sibling : siblings) {
             if (sibling.isOver(nowMillis)) {
@@ -204,8 +213,8 @@ public final class Versioned {
     }
 
     /**
-     * This state as it is shown at this time: a value that has ended looks deleted, so that contexts and the order of writes stay as they
-     * are. Never to be stored.
+     * This state as clients see it at the given time. Expired values appear as tombstones, which preserves the context
+     * and the order of writes. The result must never be stored.
      */
     public Versioned shownAt(long nowMillis) {
         return hasExpired(nowMillis)
@@ -219,30 +228,35 @@ public final class Versioned {
     }
 
     /**
-     * Until when somebody has to know of this state, in milliseconds since 1970: after that, nothing can come back that it replaced. {@link
-     * Expiry#NEVER_MILLIS} while it holds a value that lasts, or a delete of one.
+     * Until when this state must be kept, in milliseconds since 1970. After that time, no value that it replaced can
+     * come back. Returns {@link Expiry#NEVER_MILLIS} if the state holds a value that never expires, or the tombstone of
+     * such a value.
      */
     public long neededUntilMillis() {
         return Needed.until(siblings, attributes);
     }
 
-    /** {@link #write(Dot, HybridTimestamp, VectorClock, Value, Attributes, ConflictPolicy)} without attributes. */
+    /**
+     * Applies a write that has no attributes; see {@link #write(Dot, HybridTimestamp, VectorClock, Value, Attributes,
+     * ConflictPolicy)}.
+     */
     public Versioned write(
             Dot dot, HybridTimestamp timestamp, VectorClock covered, Value value, ConflictPolicy policy) {
         return write(dot, timestamp, covered, value, Attributes.NONE, policy);
     }
 
     /**
-     * The state after a write at the replica that holds this state.
+     * Applies a client's write at the replica that holds this state, and returns the new state.
      *
-     * @param dot fresh, minted by this replica's actor; exceeds what this context holds of that actor
-     * @param timestamp greater than every timestamp that the write covers
-     * @param covered what the writer had seen; null when the writer said nothing, which covers all that this replica
-     *     holds, but only siblings of the same value when one is written under {@link ConflictPolicy#SIBLINGS}
-     * @param value what to store, or null for a tombstone
-     * @param beside what stands beside the value
-     * @throws KvorumException INVALID_CONTEXT when the writer claims to have seen the dot that is only now minted: the
-     *     sibling would count as replaced from its birth
+     * @param dot a new dot of this replica's actor, which the context must not cover yet
+     * @param timestamp greater than the timestamps of all the writes that this write covers
+     * @param covered the client's context, or null if it sent none. Without a context, the write replaces everything
+     *     that this replica holds, except that a value written under {@link ConflictPolicy#SIBLINGS} replaces only
+     *     siblings with the same value
+     * @param value the value to store, or null for a tombstone
+     * @param beside the value's attributes
+     * @throws KvorumException INVALID_CONTEXT if the client's context already covers the new dot, so that the new
+     *     sibling would count as replaced from the start
      */
     public Versioned write(
             Dot dot,
@@ -261,16 +275,17 @@ public final class Versioned {
                     "The context refers to a write that was never made (" + dot.actor() + ":" + covered.get(dot.actor())
                             + "). Read the key again and use the context from that response");
         }
-        // Who deletes a key unread wants it gone: a tombstone beside the values would leave them all.
+        // A delete without a context must remove every sibling. As one more sibling, it would delete nothing.
         boolean coversAll = policy == ConflictPolicy.LWW || value == null;
         VectorClock replaced = covered != null ? covered : coversAll ? context : VectorClock.empty();
         List<Sibling> kept = new ArrayList<>(siblings.size() + 1);
         Sibling written = new Sibling(dot, timestamp, value, value == null ? besideDelete(replaced) : beside);
         kept.add(written);
         for (Sibling sibling : siblings) {
-            // A proxy that got no answer sends a PUT again by itself, and one value beside its equal is no conflict.
+            // A proxy may resend a PUT that got no response, and two equal values are not a conflict.
             boolean repeated = covered == null && !coversAll && written.saysTheSameAs(sibling);
-            // A swept value can no longer be recognized as repeated, and such tombstones would pile up to the limit.
+            // Once an expired value is swept, it cannot be recognized as a repeat, so such tombstones would pile up to
+            // the sibling limit.
             boolean swept = covered == null && sibling.isTombstone() && sibling.isOver(timestamp.millis());
             if (!repeated && !swept && !replaced.covers(sibling.dot())) {
                 kept.add(sibling);
@@ -287,10 +302,10 @@ public final class Versioned {
     }
 
     /**
-     * The join of two states: a sibling stays when the other side has it too or has not seen its dot; contexts join. A value that
-     * either side has {@linkplain #withoutValues dropped} stays dropped.
+     * Reconciles two states of a key. A sibling survives if the other side also has it, or has not seen its dot. The
+     * contexts are joined. A value that either side has {@linkplain #withoutValues dropped} stays dropped.
      *
-     * @return one of the two operands when the join equals it
+     * @return the merged state, which is one of the two operands if it equals that operand
      */
     public Versioned merge(Versioned other, ConflictPolicy policy) {
         if (other.isEmpty()) {
@@ -322,7 +337,10 @@ public final class Versioned {
         return merged.equals(this) ? this : merged.equals(other) ? other : merged;
     }
 
-    /** The join of a reserved key goes by time alone: a round may bring back a dot that some context has seen replaced. */
+    /**
+     * Merges the states of a reserved key by timestamp alone, because a Paxos round may restore a dot that one of the
+     * contexts has seen replaced.
+     */
     private Versioned later(Versioned other) {
         Sibling last = other.isLaterThan(this) ? other.last() : last();
         Versioned merged = new Versioned(
@@ -338,7 +356,10 @@ public final class Versioned {
         return last() != null && (other.last() == null || last().compareTo(other.last()) > 0);
     }
 
-    /** Whether each has seen the other's only sibling. Rounds may leave such states to a cluster that keeps siblings later. */
+    /**
+     * Whether each state has a single sibling, whose dot the other has seen. Paxos rounds can leave such states behind
+     * in a cluster that later switches to keeping siblings.
+     */
     private boolean crosses(Versioned other) {
         return siblings.size() == 1
                 && other.siblings.size() == 1
@@ -351,7 +372,10 @@ public final class Versioned {
         return merge(other, policy).equals(this);
     }
 
-    /** Which siblings there are. Mostly one or two; but a peer may send as many as fit into a batch. */
+    /**
+     * A lookup of siblings by dot. There are usually one or two, but a peer may send as many as fit into a batch, so
+     * long lists are indexed.
+     */
     private Function<Dot, Sibling> byDot() {
         if (siblings.size() <= FEW) {
             return this::find;
@@ -361,7 +385,7 @@ public final class Versioned {
         return byDot::get;
     }
 
-    /** Whether this was seen and another write replaced it. */
+    /** Whether this state has seen the write with this dot, and another write has replaced it. */
     public boolean hasReplaced(Dot dot) {
         return context.covers(dot) && find(dot) == null;
     }
@@ -375,7 +399,7 @@ public final class Versioned {
         return null;
     }
 
-    /** Siblings may be from a time when the policy was another. */
+    /** Applies the conflict policy to this state, whose siblings may date from a time when the policy was different. */
     private Versioned settled(ConflictPolicy policy) {
         return siblings.size() > 1 && policy == ConflictPolicy.LWW
                 ? settled(context, siblings, policy).remembering(attributes, siblings, List.of())
@@ -392,7 +416,7 @@ public final class Versioned {
         return new Versioned(context, Collections.unmodifiableList(siblings), Attributes.NONE);
     }
 
-    /** This state with the key's attributes; see {@link Needed#afterwards}. */
+    /** This state with the key's attributes attached, after {@link Needed#afterwards} has updated them. */
     private Versioned remembering(Attributes joined, List<Sibling> before, List<Sibling> more) {
         Attributes remembered = Needed.afterwards(joined, siblings, before, more);
         return remembered.isEmpty() ? this : new Versioned(context, siblings, remembered).withoutPassedBarrier();

@@ -2,14 +2,14 @@ package io.kvorum.version;
 
 import java.util.OptionalLong;
 
-/** Whole numbers in texts that others wrote. */
+/** Strict parsing of decimal integers in text from clients and other nodes. */
 public final class WholeNumber {
-    /** All numbers of so many digits fit into a long. */
+    /** Every number with this many digits fits into a long. */
     private static final int MAX_DIGITS = 18;
 
     private WholeNumber() {}
 
-    /** The number, or -1 when the text is anything else than 1 to 18 decimal digits. */
+    /** Parses 1 to 18 decimal digits. Returns -1 for any other text. */
     public static long parse(String text) {
         if (text.isEmpty() || text.length() > MAX_DIGITS) {
             return -1;
@@ -25,11 +25,14 @@ public final class WholeNumber {
         return number;
     }
 
-    /** A decimal number of 64 bits, which may have a sign, zeros in front and white space around it; empty for anything else. */
+    /**
+     * Parses a 64-bit decimal number, which may have a sign, leading zeros and surrounding white space; empty for any
+     * other text.
+     */
     public static OptionalLong signed(String text) {
         String number = text.strip();
         try {
-            // Java would also take the digits of other scripts.
+            // The JDK's parser would also accept digits from other scripts.
             return number.chars().allMatch(c -> c <= '9')
                     ? OptionalLong.of(Long.parseLong(number))
                     : OptionalLong.empty();

@@ -4,15 +4,19 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 
 /**
- * The timestamps that one attempt of a plain write may take. The windows of a call never overlap, so a late attempt loses to the next one.
+ * The range of timestamps that one attempt of a plain write may be given. The windows of a call's attempts never
+ * overlap, so a delayed attempt loses to the next one.
  *
  * @param to exclusive
  */
 public record Window(HybridTimestamp from, HybridTimestamp to) {
-    /** For a write without an id. */
+    /** The unrestricted window, for a write without an id. */
     public static final Window ANY = new Window(HybridTimestamp.ZERO, new HybridTimestamp(Long.MAX_VALUE));
 
-    /** Reads a window, and throws an IllegalArgumentException unless the text is two times, of which the second is in a later millisecond */
+    /**
+     * Parses {@code from-to}. Throws IllegalArgumentException unless the text is two times, the second in a later
+     * millisecond.
+     */
     public static Window parse(String text) {
         int dash = text.indexOf('-');
         Window window = new Window(
@@ -24,7 +28,7 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         return window;
     }
 
-    /** For a write whose timestamp the coordinator has chosen already. */
+    /** The window of a write whose timestamp the coordinator has already chosen. */
     public static Window exactly(HybridTimestamp timestamp) {
         return new Window(timestamp, timestamp.next());
     }
@@ -34,7 +38,7 @@ public record Window(HybridTimestamp from, HybridTimestamp to) {
         return to.packed() - from.packed() == 1;
     }
 
-    /** Throws ID_TOO_OLD when the window has closed by this time */
+    /** Throws ID_TOO_OLD if the window has closed by this time. */
     public void requireOpenAt(HybridTimestamp time) {
         if (time.compareTo(to) >= 0) {
             throw new KvorumException(

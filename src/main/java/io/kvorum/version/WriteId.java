@@ -6,17 +6,21 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Names one call of a client through all its attempts. Written as {@code 1763846033123-shop7}, or with a counter after the milliseconds.
+ * The id that all attempts of one client call share. It is written as {@code 1763846033123-shop7}, optionally with a
+ * counter after the milliseconds.
  *
- * @param birth when the call began. It lets a node tell an id that it may have forgotten from a new one
- * @param client a random name, under which no two calls to one key have the same birth
+ * @param birth when the call began, which lets a node distinguish a new id from one that it may have forgotten
+ * @param client the client's random name. No two calls of a client to one key have the same birth
  */
 public record WriteId(HybridTimestamp birth, String client) {
     private static final int LONGEST_CLIENT = 64;
-    /** What {@code date +%s} prints. */
+    /**
+     * The length of a time in seconds, as {@code date +%s} prints it. Ids need milliseconds, so this length is rejected
+     * as a mistake.
+     */
     private static final int DIGITS_OF_SECONDS = 10;
 
-    /** Reads an id, and throws an IllegalArgumentException when the text is not an id */
+    /** Parses an id. Throws IllegalArgumentException if the text is not an id. */
     public static WriteId parse(String text) {
         int dash = text.indexOf('-');
         String client = text.substring(dash + 1);
@@ -35,7 +39,7 @@ public record WriteId(HybridTimestamp birth, String client) {
         return valid;
     }
 
-    /** The id that this one stands for when an account sends it, so that no account gets the receipts of another. */
+    /** This id scoped to the account that sent it, so that no account can get the receipts of another. */
     public WriteId ofAccount(String account) {
         return new WriteId(birth, Long.toHexString(hash(client + "/" + account)));
     }

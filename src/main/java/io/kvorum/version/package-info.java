@@ -1,7 +1,20 @@
 /**
- * Versions of a value and how two of them become one: vector clocks, dots, hybrid timestamps, and the join that every
- * replica, repair and replay relies on. {@link io.kvorum.version.RecordCodec} writes a record as the one JSON line that
- * the log, the wire and the snapshot share.
+ * Data versioning: how the versions of a key are identified, ordered and reconciled.
+ *
+ * <ul>
+ *   <li>An <em>actor</em> is the name under which a node numbers its writes. An actor and a number form a
+ *       {@link io.kvorum.version.Dot}, which identifies one write.
+ *   <li>A <em>context</em> is a {@link io.kvorum.version.VectorClock} of the writes that a replica or a client has
+ *       seen.
+ *   <li>A {@link io.kvorum.version.Sibling} is a write that no other known write has replaced.
+ *   <li>{@link io.kvorum.version.Versioned} holds the siblings and the context of one key. Start reading there:
+ *       replication, repair and log replay all rely on its merge.
+ *   <li>A {@link io.kvorum.version.Record} is a key with that state. {@link io.kvorum.version.RecordCodec} encodes a
+ *       record as one line of JSON, which is the same in the log, on the wire and in snapshots.
+ * </ul>
+ *
+ * <p>A <em>round</em> is one run of Paxos for a key, and its ballot is a {@link io.kvorum.version.HybridTimestamp}. A
+ * <em>plain</em> write has no condition and is made without a round.
  *
  * <p>Sources: Preguiça et al., "Dotted Version Vectors" (2012); Kulkarni et al., "Logical Physical Clocks" (2014).
  *
