@@ -6,11 +6,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Whose answers a request needs. During a move it is a joint quorum, as in Raft: so many of the present replicas, and so many of the
- * next ones. A node that is both counts for both.
+ * The replicas of a key, and how many of them must respond to a request. During a move this is a joint quorum, as in
+ * Raft: the request needs enough of the current replicas and also enough of the next ones. A node that is in both sets
+ * counts for both.
  *
  * @param replicas distinct node ids in preference order
- * @param required at least 1; more than there are replicas can never be met
+ * @param required the number of responses needed, at least 1. If it exceeds the number of replicas, the quorum can
+ *     never be met
  * @param next the quorum in the next layout; null outside a move
  */
 public record Quorum(List<String> replicas, int required, Quorum next) {
@@ -23,7 +25,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
         }
     }
 
-    /** Outside a move. */
+    /** A quorum in a single layout, for use outside a move. */
     public Quorum(List<String> replicas, int required) {
         this(replicas, required, null);
     }
@@ -32,7 +34,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
         return next != null;
     }
 
-    /** All who are asked: the present replicas, and then the other next ones. */
+    /** All nodes to contact: the current replicas, followed by the remaining replicas of the next layout. */
     public List<String> nodes() {
         return next == null
                 ? replicas
@@ -41,7 +43,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
                         .toList();
     }
 
-    /** Whether the nodes that pass the test are enough. */
+    /** Whether the nodes that match the predicate form a quorum, in both layouts if there are two. */
     public boolean isMetBy(Predicate<String> counts) {
         int found = 0;
         for (int i = 0; i < replicas.size(); i++) {
@@ -50,7 +52,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
         return found >= required && (next == null || next.isMetBy(counts));
     }
 
-    /** For messages about a joint quorum: the layout in which the nodes that answered fall short, and by how much. */
+    /** Describes, for an error message, in which layout of a joint quorum too few nodes responded, and how many did. */
     public String shortfall(List<String> answered) {
         boolean inNext = next != null && new Quorum(replicas, required).isMetBy(answered::contains);
         Quorum unmet = inNext ? next : this;
@@ -59,7 +61,7 @@ public record Quorum(List<String> replicas, int required, Quorum next) {
                 + " layout (" + String.join(", ", unmet.replicas) + "), got " + got;
     }
 
-    /** For messages: {@code 2 of the key's replicas (a, b, c)}. */
+    /** The form used in error messages: {@code 2 of the key's replicas (a, b, c)}. */
     @Override
     public String toString() {
         String ids = "(" + String.join(", ", replicas) + ")";

@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * How many replicas a single request asks for: {@code one}, {@code quorum} (a majority), {@code all}, or a number. What
- * it means is known only together with the number of replicas.
+ * The R or W that a single request asks for: {@code one}, {@code quorum} (a majority), {@code all}, or a number. A
+ * level becomes a count of replicas only when it is resolved against N.
  */
 public final class QuorumLevel {
     public static final QuorumLevel ONE = new QuorumLevel("one", 1);
     public static final QuorumLevel QUORUM = new QuorumLevel("quorum", 0);
     public static final QuorumLevel ALL = new QuorumLevel("all", 0);
 
-    /** For reads of one key: a majority, which answers only what it has agreed on. */
+    /** For single-key reads only: the read returns a value that a majority has agreed on. */
     public static final QuorumLevel LINEARIZABLE = new QuorumLevel("linearizable", 0);
 
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,8}");
@@ -28,9 +28,9 @@ public final class QuorumLevel {
     }
 
     /**
-     * Reads a level from a query parameter or flag.
+     * Parses a level from a query parameter or flag.
      *
-     * @throws IllegalArgumentException when it is none; the message lists what is accepted
+     * @throws IllegalArgumentException if the text is not a level; the message lists what is accepted
      */
     public static QuorumLevel parse(String text) {
         return switch (text) {
@@ -47,15 +47,15 @@ public final class QuorumLevel {
         };
     }
 
-    /** The level that asks for this many replicas; whether that is possible shows in {@link #resolve}. */
+    /** The level that asks for this many replicas. The number is not validated until {@link #resolve}. */
     public static QuorumLevel of(int number) {
         return new QuorumLevel(Integer.toString(number), number);
     }
 
     /**
-     * The number of replicas asked for where a key has {@code n}.
+     * The number of replicas that this level requires of a key with {@code n} replicas.
      *
-     * @throws KvorumException INVALID_QUORUM when it is outside 1..n
+     * @throws KvorumException INVALID_QUORUM if that number is outside 1..n
      */
     public int resolve(int n) {
         int resolved = asked(n);
@@ -68,7 +68,10 @@ public final class QuorumLevel {
         return resolved;
     }
 
-    /** As {@link #resolve}, but a number above {@code n} asks for all: a move must not fail the requests that were made for more replicas. */
+    /**
+     * Like {@link #resolve}, but caps the number at {@code n}, so that a move that lowers N does not fail requests made
+     * for more replicas.
+     */
     public int cutTo(int n) {
         return Math.min(n, asked(n));
     }

@@ -9,29 +9,35 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The answers of one key's replicas to a read, what they merge to, and whom to repair. The first answer of a replica
- * counts, later ones are ignored. A failure is never an answer, and an answer that arrives after a failure counts: as
- * with {@link WriteTally}, only that can lift an IMPOSSIBLE verdict. Not thread-safe.
+ * The tally of one read: it counts the responses of the key's replicas, reconciles their versions, and finds the stale
+ * replicas for read repair.
+ *
+ * <p>Only a replica's first response counts. A failure is not a response, so a response that arrives after a failure
+ * still counts. As in {@link WriteTally}, only such a late response can lift an IMPOSSIBLE verdict. Not thread-safe.
  */
 public final class ReadTally {
     private final String key;
     private final ReplicaResponses responses;
     private final ConflictPolicy policy;
 
-    /** What each replica holds, by its place in the preference list; null where it holds nothing or did not answer. */
+    /**
+     * Each replica's record, by its index in the preference list; null if the replica holds nothing or has not
+     * responded.
+     */
     private final Record[] held;
 
     private int answers;
 
-    /** The merge of all answers so far; null after a new answer, until somebody asks. */
+    /** The merge of all responses so far. Each new response resets it to null, and it is recomputed on demand. */
     private Versioned merged;
 
-    /** The record that says the merge; null until somebody asks. */
+    /** The merged state as a record; null until first needed. */
     private Record mergedRecord;
 
     /**
      * @param replicas distinct node ids in preference order
-     * @param required answers needed, at least 1; more than there are replicas is IMPOSSIBLE from the start
+     * @param required the responses needed, at least 1. If there are fewer replicas, the verdict is IMPOSSIBLE from the
+     *     start
      */
     public ReadTally(String key, List<String> replicas, int required, ConflictPolicy policy) {
         this(key, new Quorum(replicas, required), policy);
@@ -44,7 +50,7 @@ public final class ReadTally {
         this.held = new Record[responses.replicas().size()];
     }
 
-    /** This replica answered with what it holds; null when it never heard of the key. */
+    /** Counts a replica's response. The record is null if the replica does not know the key. */
     public void answered(String node, Record recordOrNull) {
         Invariant.check(
                 recordOrNull == null || recordOrNull.key().equals(key),
@@ -59,12 +65,11 @@ public final class ReadTally {
         }
     }
 
-    /** This replica refused, failed, or will not be heard of in time. */
+    /** Counts a replica that refused, failed, or will not respond in time. */
     public void failed(String node) {
         responses.fail(node);
     }
 
-    /** Where the read stands now. */
     public Verdict verdict() {
         return responses.verdict();
     }
@@ -74,27 +79,30 @@ public final class ReadTally {
         return responses.replicas();
     }
 
-    /** Answers needed. */
+    /** The number of responses needed. */
     public int required() {
         return responses.required();
     }
 
-    /** The replicas that answered, in preference order. */
+    /** The replicas that responded, in preference order. */
     public List<String> answeredBy() {
         return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
-    /** The replicas that failed and did not answer since, in preference order. */
+    /** The replicas that failed and have not responded since, in preference order. */
     public List<String> failedNodes() {
         return responses.in(ReplicaResponses.State.FAILED);
     }
 
-    /** The replicas not heard of yet, in preference order. */
+    /** The replicas that have neither responded nor failed, in preference order. */
     public List<String> pending() {
         return responses.in(ReplicaResponses.State.PENDING);
     }
 
-    /** The join of all answers; empty when nobody who answered knows the key. Legal once one replica answered. */
+    /**
+     * The merge of all responses, which is empty if no responding replica knows the key. Requires at least one
+     * response.
+     */
     public Versioned merged() {
         Invariant.check(answers > 0, "a response from at least one replica", () -> "none for " + key);
         if (merged == null) {
@@ -103,7 +111,10 @@ public final class ReadTally {
         return merged;
     }
 
-    /** The record of {@link #merged}: one that a replica sent where it says just that, else a new one; null if empty. */
+    /**
+     * The {@link #merged} state as a record, or null if that state is empty. Reuses a replica's record if it has
+     * exactly that state.
+     */
     public Record mergedRecord() {
         Versioned state = merged();
         if (mergedRecord == null && !state.isEmpty()) {
@@ -116,7 +127,7 @@ public final class ReadTally {
         Versioned joined = Versioned.empty();
         Record previous = null;
         for (Record record : held) {
-            // Replicas mostly agree byte for byte; then there is nothing to join and nothing to encode.
+            // Replicas usually agree byte for byte, and then there is nothing to merge or to encode.
             if (record != null && !record.equals(previous)) {
                 joined = joined.merge(record.versioned(), policy);
                 previous = record;
@@ -134,7 +145,7 @@ public final class ReadTally {
         return Record.of(key, state);
     }
 
-    /** Whether a replica that answered holds something else than the merge of all answers; false while none answered. */
+    /** Whether any replica responded with a state other than the merged one; false before the first response. */
     public boolean hasStale() {
         if (answers == 0) {
             return false;
@@ -153,7 +164,7 @@ public final class ReadTally {
         return (record == null ? Versioned.empty() : record.versioned()).equals(state);
     }
 
-    /** Whom to send what, as of the answers so far; legal once one replica answered. */
+    /** The read repair that the responses so far call for. Requires at least one response. */
     public RepairPlan repairPlan() {
         Record target = mergedRecord();
         List<String> stale = new ArrayList<>();

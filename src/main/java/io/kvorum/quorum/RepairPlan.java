@@ -4,12 +4,12 @@ import io.kvorum.version.Record;
 import java.util.List;
 
 /**
- * What a read found out of step: send {@code merged} to the {@code stale}.
+ * The read repair that a read calls for: send the {@code merged} record to the {@code stale} replicas.
  *
- * @param merged the join of all answers; null only when no replica that answered knows the key
- * @param stale replicas that answered with something else, in preference order: those without the key, those behind,
- *     and those whose value was overtaken
- * @param holders replicas that answered with just that, in preference order
+ * @param merged the merge of all responses; null only if no responding replica knows the key
+ * @param stale the replicas that responded with any other state, in preference order. They lack the key, have missed a
+ *     write, or hold a value that has been superseded
+ * @param holders the replicas that responded with exactly the merged state, in preference order
  */
 public record RepairPlan(Record merged, List<String> stale, List<String> holders) {
     public RepairPlan {

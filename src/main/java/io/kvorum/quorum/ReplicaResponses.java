@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Who said what, shared by both tallies. A replica succeeds at most once and for good; a failure only says that no
- * answer is expected any more, so a late success overrides it.
+ * The status of each replica in one request, which is the bookkeeping common to {@link ReadTally} and
+ * {@link WriteTally}. A success is final and counts once. A failure only means that no response is expected any more,
+ * so a late success overrides it.
  */
 final class ReplicaResponses {
     enum State {

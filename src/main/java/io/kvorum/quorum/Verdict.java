@@ -1,11 +1,11 @@
 package io.kvorum.quorum;
 
-/** Where a request stands with its replicas. */
+/** Whether a request has reached its quorum. */
 public enum Verdict {
-    /** Too few answers yet, and enough replicas may still answer. */
+    /** Too few replicas have responded so far, but enough still can. */
     PENDING,
-    /** Enough replicas answered; this never changes again. */
+    /** Enough replicas have responded. This verdict is final. */
     MET,
-    /** So many replicas failed that the rest cannot be enough. */
+    /** So many replicas have failed that the rest cannot form a quorum. */
     IMPOSSIBLE
 }

@@ -3,16 +3,18 @@ package io.kvorum.quorum;
 import java.util.List;
 
 /**
- * The outcomes of one write at its replicas. Each replica is counted once, whatever arrives later. An ack is never
- * revoked, and one that arrives after a failure still counts, because it is true that the replica has the write: only
- * through such a late ack can an IMPOSSIBLE verdict become PENDING or MET again. Not thread-safe.
+ * The tally of one write: it counts the acks of the key's replicas, each at most once.
+ *
+ * <p>An ack is never revoked. An ack that arrives after a failure still counts, because the replica does have the
+ * write. Only such a late ack can turn an IMPOSSIBLE verdict into PENDING or MET. Not thread-safe.
  */
 public final class WriteTally {
     private final ReplicaResponses responses;
 
     /**
      * @param replicas distinct node ids in preference order
-     * @param required acks needed, at least 1; more than there are replicas is IMPOSSIBLE from the start
+     * @param required the acks needed, at least 1. If there are fewer replicas, the verdict is IMPOSSIBLE from the
+     *     start
      */
     public WriteTally(List<String> replicas, int required) {
         this(new Quorum(replicas, required));
@@ -22,17 +24,16 @@ public final class WriteTally {
         responses = new ReplicaResponses(quorum);
     }
 
-    /** This replica has the write on its disk. */
+    /** Counts a replica that has the write on its disk. */
     public void acked(String node) {
         responses.succeed(node);
     }
 
-    /** This replica refused, failed, or will not be heard of in time. */
+    /** Counts a replica that refused, failed, or will not respond in time. */
     public void failed(String node) {
         responses.fail(node);
     }
 
-    /** Where the write stands now. */
     public Verdict verdict() {
         return responses.verdict();
     }
@@ -42,7 +43,7 @@ public final class WriteTally {
         return responses.replicas();
     }
 
-    /** Acks needed. */
+    /** The number of acks needed. */
     public int required() {
         return responses.required();
     }
@@ -52,12 +53,12 @@ public final class WriteTally {
         return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
-    /** The replicas that failed and did not ack since, in preference order. */
+    /** The replicas that failed and have not acked since, in preference order. */
     public List<String> failedNodes() {
         return responses.in(ReplicaResponses.State.FAILED);
     }
 
-    /** The replicas not heard of yet, in preference order. */
+    /** The replicas that have neither acked nor failed, in preference order. */
     public List<String> pending() {
         return responses.in(ReplicaResponses.State.PENDING);
     }

@@ -1,11 +1,14 @@
 /**
- * Counting answers: {@link io.kvorum.quorum.WriteTally} and {@link io.kvorum.quorum.ReadTally} are fed what each replica
- * said and are asked for the {@link io.kvorum.quorum.Verdict} at any time; the read side also says what the answers merge
- * to and which replicas to repair. They know no time and no network: a deadline is the caller's.
- * {@link io.kvorum.quorum.Quorum} says whose answers they need: during a move, so many in each of two layouts.
+ * Quorum counting: deciding from the replicas' responses whether a request has succeeded.
  *
- * <p>Compare etcd-io/raft {@code quorum/} for the three-valued verdict and riak_kv {@code riak_kv_get_core} for the tally
- * as a value.
+ * <p>A {@link io.kvorum.quorum.Quorum} says which replicas must respond; during a move, it needs enough of them in each
+ * of two layouts. The coordinator feeds each response to a {@link io.kvorum.quorum.WriteTally} or a
+ * {@link io.kvorum.quorum.ReadTally}, and can ask for the {@link io.kvorum.quorum.Verdict} at any time. A read tally
+ * also merges the responses, and says which replicas need read repair. Tallies know nothing of time or the network, so
+ * the caller enforces deadlines.
+ *
+ * <p>Compare etcd-io/raft {@code quorum/} for the three-valued verdict, and riak_kv {@code riak_kv_get_core} for the
+ * tally as a value.
  *
  * <p>Package rule: pure; imports {@code failure} and {@code version}.
  */

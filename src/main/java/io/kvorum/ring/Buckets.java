@@ -3,22 +3,29 @@ package io.kvorum.ring;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Key ranges, cut at every multiple of a width. The pieces are numbered from 0 in ring order, the same on every node. Immutable. */
+/**
+ * Key ranges cut into buckets at every multiple of a width. Anti-entropy compares the digests of ever smaller buckets,
+ * like the levels of a Merkle tree, to find the records in which replicas differ. Buckets are numbered from 0 in ring
+ * order, identically on every node. Immutable.
+ */
 public final class Buckets {
-    /** The digests of so many take 2 MiB. */
+    /** The maximum number of buckets. Their digests take 2 MiB. */
     public static final int MAX_COUNT = 1 << 18;
 
     private final KeyRanges ranges;
     private final long width;
-    /** The first bucket of each range, and then the number of all. */
+    /** The number of each range's first bucket, followed by the total count. */
     private final int[] firsts;
 
-    /** Sees a bucket, with its first position and the one after its last. */
+    /** A callback that receives a bucket with its start (inclusive) and end (exclusive) on the ring. */
     public interface Visitor {
         void visit(int bucket, long start, long end);
     }
 
-    /** @throws IllegalArgumentException when there would be more than {@link #MAX_COUNT}, or the width does not fit the ring */
+    /**
+     * @throws IllegalArgumentException if there would be more than {@link #MAX_COUNT} buckets, or the width does not
+     *     fit the ring
+     */
     public Buckets(KeyRanges ranges, long width) {
         if (width < 1 || width > KeyHash.POSITIONS) {
             throw new IllegalArgumentException(
@@ -49,13 +56,13 @@ public final class Buckets {
         return firsts[ranges.count()];
     }
 
-    /** The bucket of a position that lies in the ranges. */
+    /** The bucket that contains a position, which must lie in the ranges. */
     public int at(long position) {
         int range = ranges.rangeFrom(position);
         return firsts[range] + (int) (position / width - ranges.start(range) / width);
     }
 
-    /** Shows all buckets in their order. */
+    /** Visits all buckets in ring order. */
     public void forEach(Visitor visitor) {
         for (int range = 0; range < ranges.count(); range++) {
             long start = ranges.start(range);
@@ -67,7 +74,10 @@ public final class Buckets {
         }
     }
 
-    /** Cuts each bucket into so many, which divides the width. The result comes in batches, each from at most {@code batch} buckets. */
+    /**
+     * Splits each bucket into {@code fanOut} smaller ones. That factor must divide the width. Each element of the
+     * result covers at most {@code batch} of the original buckets.
+     */
     public List<Buckets> split(int fanOut, int batch) {
         List<KeyRanges.Builder> batches = new ArrayList<>();
         forEach((bucket, start, end) -> {

@@ -3,12 +3,13 @@ package io.kvorum.ring;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** Whether some nodes together can tell of every key. */
+/** Checks whether a set of nodes includes enough replicas of every key on the ring. */
 public final class Coverage {
     private Coverage() {}
 
     /**
-     * Whether so few nodes are missing that every key has enough replicas among the others, wherever they stand on the ring.
+     * A cheap, sufficient check: whether so few nodes are missing that every key has enough replicas left, wherever the
+     * tokens are.
      *
      * @see #isWhole
      */
@@ -20,16 +21,18 @@ public final class Coverage {
     }
 
     /**
-     * Whether every key has enough of its replicas among the nodes. It may look at the whole ring.
+     * Whether every key has enough replicas among the given nodes. This may have to scan the whole ring.
      *
-     * @param required so many replicas of each key must be among the nodes
-     * @param holding each node with the keys that it can tell of, as far as it is their replica
+     * @param required the number of replicas that each key needs
+     * @param holding the available nodes, each with the ranges that it can serve. A node counts only for keys of which
+     *     it is a replica
      */
     public static boolean isWhole(Ring ring, int required, Map<String, KeyRanges> holding) {
         if (isWholeByCount(ring, required, holding)) {
             return true;
         }
-        // Nothing changes but just behind a token and at the border of a range.
+        // The count can change only just after a token or at the border of a range, so only those positions are
+        // checked.
         LongStream behindTokens = ring.tokens().stream().mapToLong(token -> (token.position() + 1) % KeyHash.POSITIONS);
         LongStream borders = holding.values().stream().flatMapToLong(KeyRanges::borders);
         return LongStream.concat(LongStream.of(0), LongStream.concat(behindTokens, borders))

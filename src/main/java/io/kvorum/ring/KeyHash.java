@@ -5,11 +5,11 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a text stands on the ring: XXH3 (64 bits, seed 0) over its UTF-8 bytes, folded to 32 bits. Part of the format:
- * a change moves every key to other nodes.
+ * The hash that gives keys and tokens their positions on the ring: XXH3 (64 bits, seed 0) of the UTF-8 bytes, folded to
+ * 32 bits. The hash is part of the data format, because changing it would move every key to other nodes.
  */
 public final class KeyHash {
-    /** Number of positions on the ring; positions are 0 to one less. */
+    /** The number of positions on the ring, which are numbered from 0. */
     public static final long POSITIONS = 1L << 32;
 
     private static final Hasher64 XXH3 = Hashing.xxh3_64();

@@ -9,19 +9,22 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** A set of positions on the ring, and so of keys. Written as {@code 0-17,905-4294967296}, each end left out. Immutable. */
+/**
+ * A set of ring positions, and thus of the keys that hash to them. The text form is {@code 0-17,905-4294967296}, with
+ * exclusive ends. Immutable.
+ */
 public final class KeyRanges {
     public static final KeyRanges NONE = new KeyRanges();
     public static final KeyRanges ALL = new KeyRanges(0, KeyHash.POSITIONS);
 
-    /** Rising: where the first range begins, where it has ended, where the second begins, and so on. */
+    /** The start and the exclusive end of each range in turn, in ascending order. */
     private final long[] borders;
 
     private KeyRanges(long... borders) {
         this.borders = borders;
     }
 
-    /** The keys of which the node is one of {@code n} replicas. */
+    /** The keys for which the node is among the first {@code n} of the preference list. */
     static KeyRanges of(Ring ring, String node, int n) {
         long[] starts = LongStream.concat(
                         LongStream.of(0, KeyHash.POSITIONS),
@@ -30,7 +33,7 @@ public final class KeyRanges {
         return where(starts, at -> at < KeyHash.POSITIONS && ring.at(at, n).contains(node));
     }
 
-    /** The keys that are in {@code least} of these sets or more. */
+    /** The keys that are in at least the given number of sets. */
     public static KeyRanges inAtLeast(int least, Collection<KeyRanges> sets) {
         long[] starts =
                 sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
@@ -41,7 +44,11 @@ public final class KeyRanges {
                         at -> sets.stream().filter(set -> set.contains(at)).count() >= least);
     }
 
-    /** @param starts all positions at which the test may come out otherwise than just before */
+    /**
+     * The positions that match the predicate.
+     *
+     * @param starts every position at which the predicate's result may differ from that at the previous position
+     */
     private static KeyRanges where(long[] starts, LongPredicate isIn) {
         LongStream.Builder borders = LongStream.builder();
         boolean inside = false;
@@ -72,7 +79,7 @@ public final class KeyRanges {
         return borders.length == 0;
     }
 
-    /** The number of ranges. No two of them touch. */
+    /** The number of ranges. No two ranges are adjacent. */
     public int count() {
         return borders.length / 2;
     }
@@ -87,12 +94,14 @@ public final class KeyRanges {
         return borders[2 * range + 1];
     }
 
-    /** The range that has this position, or else the next one; {@link #count} when none follows. */
+    /**
+     * The index of the range that contains the position, or else of the next range; {@link #count} if there is none.
+     */
     public int rangeFrom(long position) {
         return bordersUpTo(position) / 2;
     }
 
-    /** Of all positions, 0 to 1. */
+    /** The fraction of the ring that these ranges cover, from 0 to 1. */
     public double share() {
         long positions = 0;
         for (int i = 0; i < borders.length; i += 2) {
@@ -105,12 +114,12 @@ public final class KeyRanges {
         return !isEmpty() && contains(KeyHash.hash(key));
     }
 
-    /** The positions at which a range begins or has ended. */
+    /** The start and the exclusive end of each range, omitting the end of the ring. */
     LongStream borders() {
         return Arrays.stream(borders).filter(border -> border < KeyHash.POSITIONS);
     }
 
-    /** Whether it has the keys at this position, see {@link KeyHash}. */
+    /** Whether the ranges contain this position; see {@link KeyHash}. */
     public boolean contains(long position) {
         return bordersUpTo(position) % 2 == 1;
     }
@@ -121,9 +130,9 @@ public final class KeyRanges {
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is anything else
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static KeyRanges parse(String text) {
         if (text.isEmpty()) {
@@ -162,12 +171,12 @@ public final class KeyRanges {
         return text.toString();
     }
 
-    /** Collects ranges in rising order, and joins those that touch. */
+    /** A builder that takes ranges in ascending order, and joins adjacent ones. */
     public static final class Builder {
         private long[] borders = new long[2];
         private int size;
 
-        /** Adds the positions from the start to just before the end. */
+        /** Adds the positions from {@code start} (inclusive) to {@code end} (exclusive). */
         public Builder add(long start, long end) {
             long last = size == 0 ? 0 : borders[size - 1];
             if (start < last || end <= start) {

@@ -4,32 +4,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What decides, beside the list of members, which nodes hold a key. It must be the same on all nodes of a cluster: with other
- * values they would look for keys where those never were. Only a move changes it while several nodes hold keys.
+ * The settings that, together with the member list, decide which nodes hold a key. All nodes of a cluster must have the
+ * same placement, or they would look for keys on the wrong nodes. Once several nodes hold keys, only a move may change
+ * it.
  *
- * <p>All rings are made here, so that reads, writes, transfers and voters cannot disagree on the replicas of a key.
+ * <p>Every ring is built here, so that reads, writes, transfers and voters cannot disagree on the replicas of a key.
  *
- * @param n replicas of a key
- * @param vnodes tokens of a node on the ring
+ * @param n the replication factor
+ * @param vnodes the number of virtual nodes (tokens) that each node has on the ring
  */
 public record Placement(int n, int vnodes) {
     private static final Pattern TEXT = Pattern.compile("n=([1-9][0-9]?),vnodes=([1-9][0-9]{0,3})");
 
     /**
-     * The ring of these members, made with every call.
+     * Builds the ring of these members. The result is not cached.
      *
-     * @param epoch of the topology that the ring stands for; 0 for none
+     * @param epoch the epoch of the topology that the ring represents; 0 if there is none
      */
     public Ring ring(long epoch, RingMembers members) {
         return new Ring(epoch, this, members);
     }
 
-    /** The keys of which the node is a replica among these members. */
+    /** The keys of which the node is a replica on the ring of these members. */
     public KeyRanges rangesOf(String node, RingMembers members) {
         return ring(0, members).rangesOf(node);
     }
 
-    /** Reads what {@link #toString} wrote; null for anything else. */
+    /** Parses the output of {@link #toString}. Returns null for any other text. */
     public static Placement parse(String textOrNull) {
         Matcher parts = TEXT.matcher(textOrNull == null ? "" : textOrNull);
         return parts.matches()
@@ -37,12 +38,12 @@ public record Placement(int n, int vnodes) {
                 : null;
     }
 
-    /** What a node tells whose N comes with the member list. */
+    /** The placement without N, which a node sends to its peers when its N comes from the member list. */
     public String vnodesText() {
         return "vnodes=" + vnodes;
     }
 
-    /** As nodes tell each other, and as people read it: {@code n=3,vnodes=150}. */
+    /** The form that nodes exchange and that messages show: {@code n=3,vnodes=150}. */
     @Override
     public String toString() {
         return "n=" + n + "," + vnodesText();

@@ -3,7 +3,7 @@ package io.kvorum.ring;
 import java.util.List;
 
 /**
- * The replicas of a key, most preferred first. Shared by all keys that have the same ones.
+ * Dynamo's preference list: the replicas of a key, most preferred first. Keys with the same list share one instance.
  *
  * @param nodes distinct node ids, unmodifiable; empty only on a ring without nodes
  */
@@ -14,12 +14,10 @@ public record PreferenceList(List<String> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    /** Whether the node is a replica. */
     public boolean contains(String node) {
         return nodes.contains(node);
     }
 
-    /** Number of replicas. */
     public int size() {
         return nodes.size();
     }

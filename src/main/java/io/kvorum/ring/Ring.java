@@ -12,14 +12,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The places of all nodes on the ring, as of one epoch of the topology. The replicas of a key are found clockwise from its
- * hash: the first node of each zone, then the second of each, until there are enough. Without zones these are the first distinct nodes.
- * Either way, more nodes only give each node fewer keys.
+ * The consistent hashing ring: the tokens (virtual nodes) of all members, as of one epoch of the topology.
  *
- * <p>Made by {@link Placement#ring}. Immutable; callable from any thread.
+ * <p>A key's preference list is found by walking clockwise from the key's hash. Without zones, the list is the first N
+ * distinct nodes. With zones, it is filled in <em>turns</em>: the first node of each zone, then the second node of each
+ * zone, and so on until there are N. Either way, adding nodes can only take keys away from an existing node.
+ *
+ * <p>Built by {@link Placement#ring}. Immutable; callable from any thread.
  */
 public final class Ring {
-    /** Tokens a node has unless configured otherwise: evens the load out to about 10%. */
+    /** The default number of virtual nodes per node, which balances the load to within about 10%. */
     public static final int DEFAULT_VNODES = 150;
 
     private final long epoch;
@@ -29,8 +31,9 @@ public final class Ring {
     private final long[] positions;
 
     /**
-     * The preference list of every token, by number of replicas asked for; null where nobody asked yet. Replaced as a
-     * whole, so that a reader on another thread sees a table complete or not at all; two threads may both make one.
+     * The preference lists, indexed by their length and then by token. A length's table is null until first needed. The
+     * outer array is replaced as a whole, so another thread sees a table either complete or not at all. Two threads may
+     * both build the same table.
      */
     private volatile PreferenceList[][] tables;
 
@@ -62,7 +65,7 @@ public final class Ring {
         return epoch;
     }
 
-    /** What made this ring. */
+    /** The placement that built this ring. */
     public Placement placement() {
         return placement;
     }
@@ -81,7 +84,7 @@ public final class Ring {
         return members.ids();
     }
 
-    /** The replicas of the key, as many as the placement says. */
+    /** The key's preference list, with the N of the placement. */
     public PreferenceList replicas(String key) {
         return preferenceList(key, placement.n());
     }
@@ -97,7 +100,7 @@ public final class Ring {
     }
 
     /**
-     * The first {@code n} nodes that the key prefers; all nodes when there are fewer.
+     * The first {@code n} nodes of the key's preference list, or all nodes if there are fewer.
      *
      * @param n at least 1
      */
@@ -142,7 +145,7 @@ public final class Ring {
         Map<String, Integer> sizes = new HashMap<>();
         nodes().forEach(node -> sizes.merge(members.zoneOf(node), 1, Integer::sum));
         int turns = turnsFor(count, sizes.values());
-        // In all turns but the last, every zone that has a node left gets one in.
+        // In every turn but the last, each zone that still has a node contributes one.
         int sure = taken(turns - 1, sizes.values());
         for (int i = 0; i < table.length; i++) {
             table[i] = shared.computeIfAbsent(new PreferenceList(walk(i, turns, sure, count - sure)), list -> list);
@@ -153,7 +156,7 @@ public final class Ring {
         return table;
     }
 
-    /** How many nodes of one zone it takes at the most to find so many replicas. */
+    /** The number of turns needed to find this many replicas, which is also the maximum taken from any one zone. */
     private static int turnsFor(int count, Collection<Integer> zoneSizes) {
         int turns = 1;
         while (taken(turns, zoneSizes) < count) {
@@ -166,7 +169,10 @@ public final class Ring {
         return zoneSizes.stream().mapToInt(size -> Math.min(size, turns)).sum();
     }
 
-    /** Goes clockwise from a token until it has {@code early} nodes of the turns before the last, and {@code late} of the last. */
+    /**
+     * Walks clockwise from a token until it has {@code early} nodes for the turns before the last, and {@code late}
+     * nodes for the last turn. Returns the nodes ordered by turn.
+     */
     private List<String> walk(int from, int turns, int early, int late) {
         List<String> met = new ArrayList<>();
         Map<String, Integer> metInZone = new HashMap<>();
@@ -187,9 +193,7 @@ public final class Ring {
         return replicas;
     }
 
-    /**
-     * The share of all positions for which a node is the first replica, by node id, sorted; the shares sum to 1.
-     */
+    /** The fraction of the ring for which each node is the first replica, sorted by node id. The fractions sum to 1. */
     public Map<String, Double> shares() {
         Map<String, Long> owned = new TreeMap<>();
         nodes().forEach(node -> owned.put(node, 0L));

@@ -8,13 +8,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The nodes of a ring, with all that {@link Placement} has to know of them to make it.
+ * The nodes of a ring and their zones, which is all that {@link Placement} needs to build the ring.
  *
- * @param ids given in any order; kept sorted, each once
- * @param zones by id; empty on a ring that does not use zones. The nodes that it lacks form one more zone
+ * @param ids the node ids in any order; they are stored sorted and without duplicates
+ * @param zones the zones by node id; empty if the ring does not use zones. Nodes without an entry together form one
+ *     more zone
  */
 public record RingMembers(List<String> ids, Map<String, String> zones) {
-    /** Their ring gives no key to anybody. */
+    /** No nodes. On their ring, no key has a replica. */
     public static final RingMembers NONE = new RingMembers(List.of());
 
     public RingMembers {
@@ -25,12 +26,12 @@ public record RingMembers(List<String> ids, Map<String, String> zones) {
         zones = Collections.unmodifiableSortedMap(own);
     }
 
-    /** Without zones. */
+    /** Members without zones. */
     public RingMembers(List<String> ids) {
         this(ids, Map.of());
     }
 
-    /** The empty text for a node without a zone. */
+    /** The node's zone, or the empty string if it has none. */
     public String zoneOf(String id) {
         return zones.getOrDefault(id, "");
     }

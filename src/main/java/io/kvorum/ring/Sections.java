@@ -3,14 +3,15 @@ package io.kvorum.ring;
 import java.util.BitSet;
 
 /**
- * The ring in equal parts: many, so that replicas which differ in a few records differ in a few sections, and few enough to
- * tell another node of each. Callable from any thread.
+ * The division of the ring into equal sections, whose digests replicas compare in anti-entropy. There are enough
+ * sections that a few differing records affect only a small part of the ring, and few enough to send all digests to
+ * another node. Callable from any thread.
  */
 public final class Sections {
-    /** Number of sections; they are 0 to one less. Part of what nodes say to each other. */
+    /** The number of sections, which are numbered from 0. This is part of the protocol between nodes. */
     public static final int COUNT = 1 << 14;
 
-    /** Positions in a section. */
+    /** The number of ring positions in a section. */
     public static final long WIDTH = KeyHash.POSITIONS / COUNT;
 
     private Sections() {}
@@ -38,9 +39,9 @@ public final class Sections {
     }
 
     /**
-     * Sections in which there may be keys that do not have both nodes as replicas.
+     * The sections that may contain a key of which at least one of the two nodes is not a replica.
      *
-     * @param n replicas of a key
+     * @param n the replication factor
      */
     public static BitSet notShared(Ring ring, int n, String one, String other) {
         BitSet found = new BitSet(COUNT);
@@ -53,7 +54,10 @@ public final class Sections {
         return found;
     }
 
-    /** All positions from the first to the last have the same replicas. */
+    /**
+     * Marks the sections of a stretch unless both nodes replicate it. All positions in the stretch must have the same
+     * replicas.
+     */
     private static void mark(BitSet found, long first, long last, Ring ring, int n, String one, String other) {
         if (first <= last) {
             PreferenceList replicas = ring.at(last, n);

@@ -3,8 +3,8 @@ package io.kvorum.ring;
 import java.util.Objects;
 
 /**
- * One of a node's many places on the ring. The natural order is the order around the ring; where two nodes fall on one
- * position, the smaller id comes first and owns it.
+ * A virtual node: one of a node's many positions on the ring. The natural order is the order around the ring. If two
+ * nodes have a token at the same position, the smaller id comes first and owns the position.
  *
  * @param position 0..2^32-1
  * @param node the node's id
@@ -17,7 +17,7 @@ public record Token(long position, String node) implements Comparable<Token> {
         }
     }
 
-    /** The i-th token of a node: hash of {@code id#i}. */
+    /** The i-th token of a node, whose position is the hash of {@code id#i}. */
     static Token of(String node, int index) {
         return new Token(KeyHash.hash(node + "#" + index), node);
     }

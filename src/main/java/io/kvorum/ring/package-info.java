@@ -1,12 +1,15 @@
 /**
- * Who holds which key: a hash ring of 2^32 positions on which every node stands many times. {@link io.kvorum.ring.Placement}
- * makes a {@link io.kvorum.ring.Ring} of {@link io.kvorum.ring.RingMembers}, and the ring answers with the ordered replicas of a key,
- * which lie in different zones where the members have any.
- * {@link io.kvorum.ring.KeyRanges} are stretches of the ring, such as those that a node gains from one ring to the next.
+ * Partitioning by consistent hashing: which nodes are the replicas of each key.
  *
- * <p>Source: DeCandia et al., "Dynamo" (2007), section 4.2 and strategy 1 of 6.2. All is computed from the node ids and zones, so
- * nodes that know the same members agree on every key without a word.
+ * <p>Keys hash onto a ring of 2^32 positions. Each node has many positions on the ring, its tokens or <em>virtual
+ * nodes</em>. {@link io.kvorum.ring.Placement} builds a {@link io.kvorum.ring.Ring} from
+ * {@link io.kvorum.ring.RingMembers}, and the ring maps a key to its {@link io.kvorum.ring.PreferenceList}. If the
+ * members have zones, that list is spread across them. {@link io.kvorum.ring.KeyRanges} are stretches of the ring, such
+ * as those that a node gains when the members change.
  *
- * <p>Package rule: pure; imports nothing of Kvorum.
+ * <p>Source: DeCandia et al., "Dynamo" (2007), section 4.2 and strategy 1 of 6.2. Tokens and preference lists are
+ * computed from the node ids and zones, so nodes that know the same members agree on every key without communicating.
+ *
+ * <p>Package rule: pure; imports nothing of Kvorum except {@code version}.
  */
 package io.kvorum.ring;
