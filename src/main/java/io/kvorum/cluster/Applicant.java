@@ -6,34 +6,37 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node that asks to be taken in says of itself, beside its id and address.
+ * What a node that asks to join reports about itself, besides its id and address, and the rules for admitting that
+ * node.
  *
- * @param isEmpty whether it holds no records. One that does keeps them, and so cannot come by a move
- * @param n by its configuration
- * @param isNGiven whether somebody has configured that; otherwise it takes the cluster's
- * @param zone null when it names none
+ * @param isEmpty whether the node holds no records. A node with records keeps them, so it cannot join by a move
+ * @param n the replication factor in the node's configuration
+ * @param isNGiven whether that N was set explicitly; otherwise the node adopts the cluster's
+ * @param zone the node's zone, or null if it has none
  */
 public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
     private static final Pattern TEXT =
             Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})(,.*)?");
 
     /**
-     * Whether the cluster is a lone member that is to take this node's N, once as many nodes are there.
+     * Whether the cluster is a single member that should raise its N to this node's, once there are that many nodes.
      *
-     * @param presentN of the cluster
-     * @param isGivenThere whether somebody has configured that
+     * @param presentN the cluster's current N
+     * @param isGivenThere whether the cluster's N was set explicitly
      */
     public boolean makesGrow(Topology topology, int presentN, boolean isGivenThere) {
         return topology.members().size() == 1 && topology.layout().quorum() == null && !isGivenThere && n > presentN;
     }
 
     /**
-     * The member list with this node: as a joining one where a move can bring it in, and else as a member at once.
+     * The member list with this node added: as a joining node if a move can bring it in, and otherwise directly as a
+     * member.
      *
-     * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, and the members may not know it yet
-     * @param canMove whether all members answer and know moves, and the voters can elect one
+     * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
+     *     do not know that yet
+     * @param canMove whether all members respond and support moves, and the voters can elect one
      * @param grows see {@link #makesGrow}
-     * @throws KvorumException MEMBER_CONFLICT when the node cannot come as it is, NOT_READY when it is to ask again
+     * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should ask again later
      */
     public Topology admittedTo(Topology topology, Member node, int presentN, boolean canMove, boolean grows) {
         String id = node.id();
@@ -46,7 +49,7 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                     "This cluster uses zone-aware placement, so every node needs a zone. Start " + id
                             + " with --set node.zone=NAME");
         }
-        // A node that was let go while it was joining holds nothing of its own, nor does one that a move has let go.
+        // A node that was removed while joining, or that left by a move, holds only records that the members have too.
         boolean hasOwnRecords = !isEmpty && !topology.hasApplied(id) && !topology.hasLeftByMove(id);
         boolean hasVoters = topology.members().size() >= VoterList.majorityOf(presentN);
         if (canMove && hasVoters && !hasOwnRecords && !topology.mayStillHandOver(id)) {
@@ -55,7 +58,7 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         if (!grows) {
             return topology.join(node, zone);
         }
-        // As a member at once, the node would take the only copies of some keys.
+        // If the node became a member directly, it would take over the only copies of some keys.
         throw hasOwnRecords
                 ? new KvorumException(
                         FailureCode.MEMBER_CONFLICT,
@@ -66,9 +69,10 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
     }
 
     /**
-     * Checks a node that an operator makes a member at once.
+     * Checks a node that an operator adds directly as a member.
      *
-     * @throws KvorumException MEMBER_CONFLICT when that would take the only copies from a lone member that is about to get more
+     * @throws KvorumException MEMBER_CONFLICT if the node would take over the only copies of keys from a single member
+     *     that is about to get more replicas
      */
     public static void requireNoGrowth(Topology topology, Member node, int presentN) {
         if (presentN == 1 && topology.members().size() == 1 && topology.isJoining(node.id())) {
@@ -81,7 +85,10 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
         }
     }
 
-    /** Reads what {@link #toString} wrote, and passes over what later builds add; null for anything else. */
+    /**
+     * Parses the output of {@link #toString}, ignoring fields that later builds append. Returns null for any other
+     * text.
+     */
     public static Applicant parse(String textOrNull) {
         Matcher parts = TEXT.matcher(textOrNull == null ? "" : textOrNull);
         return parts.matches()

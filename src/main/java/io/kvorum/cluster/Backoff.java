@@ -3,8 +3,8 @@ package io.kvorum.cluster;
 import io.kvorum.port.Entropy;
 
 /**
- * How long to wait before the next attempt: twice as long each time up to a limit, of which a random part between half
- * and all is taken, so that nodes which failed together do not return together.
+ * Exponential backoff with jitter. The bound on the delay doubles with each attempt, up to a maximum. The actual delay
+ * is random, between half of the bound and all of it, so that nodes that failed together do not retry together.
  */
 public final class Backoff {
     private final long firstMillis;
@@ -12,8 +12,8 @@ public final class Backoff {
     private final Entropy entropy;
 
     /**
-     * @param firstMillis longest wait before the second attempt, at least 1
-     * @param maxMillis longest wait ever, at least {@code firstMillis}
+     * @param firstMillis the maximum delay before the second attempt, at least 1
+     * @param maxMillis the maximum delay before any attempt, at least {@code firstMillis}
      */
     public Backoff(long firstMillis, long maxMillis, Entropy entropy) {
         if (firstMillis < 1 || maxMillis < firstMillis) {
@@ -26,9 +26,9 @@ public final class Backoff {
     }
 
     /**
-     * Milliseconds to wait.
+     * The delay before the next attempt, in milliseconds.
      *
-     * @param attempt number of attempts that failed in a row, at least 1
+     * @param attempt the number of consecutive failed attempts, at least 1
      */
     public long delayMillis(int attempt) {
         if (attempt < 1) {
@@ -42,7 +42,6 @@ public final class Backoff {
         return shortest + (long) (entropy.nextDouble() * (longest - shortest + 1));
     }
 
-    /** The longest wait ever, milliseconds. */
     public long maxMillis() {
         return maxMillis;
     }

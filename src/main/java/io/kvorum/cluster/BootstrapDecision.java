@@ -11,20 +11,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node that starts does next: decided by what its disk says and who answers where, before it tells anybody anything of
- * itself.
+ * The decision of a starting node on how to enter its cluster. The node first probes its seeds (see
+ * {@link #addresses}). It then decides from the results and from its own disk, before it announces any member list of
+ * its own.
  *
- * <p>Only nodes that are all new found a cluster, and only when more than half of them are there and none of the others is seen to run.
- * They cannot tell a peer that has never started from a member that is down; {@code needsAllFounders} makes them wait for both. Whoever
- * finds a member list receives its keys first, whether the list names it or it has to ask.
+ * <p>A cluster is founded only by nodes that are all new, and only if more than half of the configured nodes are
+ * present and none of the rest is seen running. The founders cannot distinguish a peer that has never started from a
+ * member that is down; {@code needsAllFounders} makes them wait in both cases. A new node that finds an existing member
+ * list must first receive its keys, whether that list already names the node or it has to ask to join.
  *
  * @param self this node at its advertised address
- * @param incarnation of its data, as it tells itself from another node of its id
- * @param speaks the highest level that this node is ready for
- * @param stored the member list on disk, null when there is none
- * @param peers as configured
- * @param join address of a member that is asked to take this node in, null for none
- * @param needsAllFounders whether more than half of the configured nodes are too few to found a cluster
+ * @param incarnation this node's incarnation, which distinguishes it from another process with the same id
+ * @param speaks the highest level that this node supports
+ * @param stored the member list on disk, or null if there is none
+ * @param peers the configured peers
+ * @param join the address of a member to ask for admission, or null
+ * @param needsAllFounders whether founding a cluster takes all the configured nodes rather than a majority
  */
 public record BootstrapDecision(
         Member self,
@@ -34,53 +36,57 @@ public record BootstrapDecision(
         List<Member> peers,
         String join,
         boolean needsAllFounders) {
-    /** Of a node that founds a cluster with more than half of the configured nodes. */
+    /** The decision of a node that may found a cluster with a majority of the configured nodes. */
     public BootstrapDecision(
             Member self, String incarnation, int speaks, Topology stored, List<Member> peers, String join) {
         this(self, incarnation, speaks, stored, peers, join, false);
     }
 
-    /** What to do. */
+    /** What the starting node should do next. */
     public sealed interface Step {}
 
     /**
-     * The node knows its cluster.
+     * Start, because the node knows its cluster.
      *
-     * @param topology to start with
-     * @param held the list by which a node whose disk says nothing of that holds all its ranges
-     * @param foundingLevel at which a cluster starts that this node founds now; the first level when it founds none
-     * @param n replicas of a key, as the cluster has told them; 0 when it has not
+     * @param topology the member list to start with
+     * @param held the member list whose ranges the node is assumed to hold, if its disk does not say
+     * @param foundingLevel the initial level of a cluster that this node is founding now; the first level if it is
+     *     founding none
+     * @param n the replication factor that the cluster reported, or 0 if it reported none
      */
     public record Start(Topology topology, Topology held, int foundingLevel, int n) implements Step {
-        /** Where nobody has told the N. */
+        /** A start for which the cluster reported no N. */
         public Start(Topology topology, Topology held, int foundingLevel) {
             this(topology, held, foundingLevel, 0);
         }
 
-        /** In a cluster that exists already. */
+        /** A start in an existing cluster. */
         public Start(Topology topology, Topology held) {
             this(topology, held, Level.RELEASED.number());
         }
     }
 
-    /** A member has to take the node in. */
+    /** Ask the member at this address to admit the node. */
     public record Ask(String address) implements Step {}
 
-    /** The node must not start. */
+    /** Refuse to start. */
     public record Refuse(String why) implements Step {}
 
-    /** Another process runs under this node's id. */
+    /** Do not start yet, because another process is running under this node's id. */
     public record Twin(String address) implements Step {}
 
     /**
-     * Nothing can be decided yet.
+     * Wait and probe again, because nothing can be decided yet.
      *
-     * @param why what the node waits for
-     * @param mayTakeLong whether it waits for nodes that perhaps start only once this one is ready
+     * @param why what the node is waiting for
+     * @param mayTakeLong whether it is waiting for nodes that may not be started until this one is ready
      */
     public record Wait(String why, boolean mayTakeLong) implements Step {}
 
-    /** Where to look; more once others have told where they know this node. Empty when it knows of nobody else. */
+    /**
+     * The seed addresses to probe. The set grows as probe results reveal more addresses, and is empty if this node
+     * knows of no other node.
+     */
     public Set<String> addresses(Collection<ProbeResult> seen) {
         Set<String> others = new LinkedHashSet<>();
         if (join != null) {
@@ -93,14 +99,14 @@ public record BootstrapDecision(
                     .forEach(member -> others.add(member.address()));
         }
         if (!others.isEmpty()) {
-            // Its own address may lead to another machine, of which this one is a copy.
+            // The node's own address may lead to another machine, from which this one was cloned.
             others.add(self.address());
             Stream.concat(Stream.ofNullable(stored), lists(seen))
                     .flatMap(list ->
                             list.nodes().stream().filter(node -> node.id().equals(self.id())))
                     .forEach(known -> others.add(known.address()));
             if (seen.stream().noneMatch(BootstrapDecision::isMember)) {
-                // Whoever has left knows who stayed.
+                // Only departed nodes have responded, but their lists name the remaining members.
                 lists(seen).flatMap(list -> list.members().stream()).forEach(member -> others.add(member.address()));
             }
         }
@@ -108,10 +114,10 @@ public record BootstrapDecision(
     }
 
     /**
-     * Decides.
+     * Decides what to do next.
      *
-     * @param seen what was found at all of {@link #addresses}
-     * @param patient whether others that are switched on at the same time may still need a moment
+     * @param seen the results of probing all {@link #addresses}
+     * @param patient whether to allow more time for nodes that were started together with this one
      */
     public Step next(Collection<ProbeResult> seen, boolean patient) {
         for (ProbeResult one : seen) {
@@ -143,7 +149,10 @@ public record BootstrapDecision(
         return found(others, patient);
     }
 
-    /** A move may have left this node as the only member. Unlike one that has always run alone, it has no cluster to wait for. */
+    /**
+     * Whether the join address belongs to this node's own cluster, in which a move may have left it as the only member.
+     * Unlike a node that has always run alone, it then has no other cluster to wait for.
+     */
     private boolean joinsOwnMovedCluster() {
         return stored.layout().version() > 0
                 && stored.isMember(self.id())
@@ -151,7 +160,10 @@ public record BootstrapDecision(
                         .anyMatch(entry -> entry.member().address().equals(join));
     }
 
-    /** Of two that start at the same moment one may go on. */
+    /**
+     * Whether this node must yield to a process with the same id. If both are starting, their incarnations break the
+     * tie.
+     */
     private boolean isTwin(ProbeResult namesake) {
         if (incarnation.equals(namesake.incarnation())) {
             return false;
@@ -168,7 +180,7 @@ public record BootstrapDecision(
         return list.isNode(self.id());
     }
 
-    /** There is a cluster, and this node holds nothing of it for sure. */
+    /** Decides for a node that has found a cluster, and cannot be sure that it holds any of that cluster's keys. */
     private Step enter(Topology list, List<ProbeResult> others) {
         if (stored != null
                 && stored.layout().version() > 0
@@ -177,7 +189,8 @@ public record BootstrapDecision(
                     "The data directory belongs to a different cluster. Start the node with an empty --data-dir."
                             + " To migrate the old keys, use \"kvorum export\" and \"kvorum import\"");
         }
-        // The list of a node that has run alone names it as a member, which it would be at once, and without its keys.
+        // A node that has run alone is a member in its own list. Merging that list would make it a member of the
+        // cluster at once, without its keys.
         boolean startsOver = stored == null || (stored.hasOnly(self.id()) && list.hasApplied(self.id()));
         Topology known = startsOver ? list : stored.merge(list);
         int n = others.stream().mapToInt(ProbeResult::n).max().orElse(0);
@@ -185,7 +198,7 @@ public record BootstrapDecision(
             return new Start(known.move(self), Topology.initial(List.of(self)), Level.RELEASED.number(), n);
         }
         if (list.lastKnown(self.id()).isPresent() && join == null) {
-            // It was let go, and only somebody who says so brings it back.
+            // The node was removed, and rejoins only if an operator asks for that.
             return new Start(known, known, Level.RELEASED.number(), n);
         }
         return others.stream()
@@ -199,7 +212,7 @@ public record BootstrapDecision(
         return seen.state() == State.MEMBER && seen.topology().isMember(seen.node());
     }
 
-    /** Nobody knows of a cluster. */
+    /** Decides whether to found a cluster, given that no node knows of an existing one. */
     private Step found(List<ProbeResult> others, boolean patient) {
         Topology founders = founders();
         long missing = peers.stream()
@@ -216,13 +229,13 @@ public record BootstrapDecision(
         return new Wait(details(others), !(patient && (enough || isSomebodyStarting)));
     }
 
-    /** A peer that runs, but has not said that it is new. */
+    /** Whether the result shows a configured peer that is running, but has not said that it is new. */
     private boolean isPeerThatMayHoldData(ProbeResult seen) {
         return (seen.state() == State.UNKNOWN || seen.state() == State.FOREIGN)
                 && peers.stream().anyMatch(peer -> peer.address().equals(seen.address()));
     }
 
-    /** The highest level that all new nodes speak which are there. Those that come later have to speak it too. */
+    /** The highest level that all the new nodes present support. Nodes that come later must support it too. */
     private int foundingLevel(List<ProbeResult> others) {
         return others.stream()
                 .filter(one -> one.state() == State.NEW)
@@ -230,7 +243,7 @@ public record BootstrapDecision(
                 .reduce(speaks, Math::min);
     }
 
-    /** The list of a cluster that begins with the configuration. */
+    /** The first member list of a cluster founded from this configuration. */
     public Topology founders() {
         return Topology.initial(Stream.concat(Stream.of(self), peers.stream()).toList());
     }
@@ -242,8 +255,9 @@ public record BootstrapDecision(
     }
 
     /**
-     * Others may have founded a cluster and named this node, which had one of its own and was down. It takes them in, so that
-     * they receive what it holds.
+     * The stored member list, plus the founders of any other cluster that names this node. That happens if they founded
+     * it while this node, which had its own cluster, was down. Adding them as members makes them receive this node's
+     * data.
      */
     private Topology withFoundersElsewhere(List<ProbeResult> others) {
         Topology known = stored;
@@ -262,7 +276,8 @@ public record BootstrapDecision(
         try {
             return founded ? known.join(founder.topology().find(founder.node()).orElseThrow()) : known;
         } catch (KvorumException conflict) {
-            // At an address that another member has here: they find out who is where once they speak with each other.
+            // The stored list has another member at that address. The nodes sort out their addresses once they
+            // communicate.
             return known;
         }
     }

@@ -9,36 +9,44 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Compares this node's wall clock with those of the other members. Pure, and not thread-safe.
+ * The comparison of this node's wall clock with those of the other members, which finds the time that a majority agrees
+ * on. Pure, and not thread-safe.
  *
- * <p>Each wall clock is known by its <i>origin</i>: what it showed when this node's monotonic clock showed zero. An origin stays the same
- * until the clock is set, so the last reading of a member still counts while that member is down. Members of versions that tell no clock
- * do not count at all.
+ * <p>Each wall clock is represented by its <i>origin</i>: the time that it showed when this node's monotonic clock
+ * showed zero. An origin is constant until the clock is set, so a member's last reading still counts while that member
+ * is down. Members whose version does not report a clock do not count at all.
  */
 final class ClockComparison {
     private final long maxSkewMillis;
     private final Map<String, Reading> readings = new HashMap<>();
     private final Set<String> olderVersions = new HashSet<>();
-    /** Null until the node knows its cluster. */
+    /** The ids of the other members; null until the node knows its cluster. */
     private Set<String> others;
 
     private Result last;
     /** Whether the node's clock has jumped away from the time in use, and no majority has followed. */
     private boolean jumped;
-    /** Whether most members agreed with the time in use before the node's clock left it, and it has not come back. */
+    /**
+     * Whether a majority agreed with the time in use before the node's clock left that time. Cleared when the clock
+     * returns.
+     */
     private boolean hadMajority;
 
     /**
-     * What the node knows of the time.
+     * The outcome of a comparison.
      *
-     * @param origin of the time that the node goes by
-     * @param offsetMillis how far the node's clock is ahead of that time if it is wrong or has jumped. Else how far it is ahead of
-     *     the members that dispute it, or of those that agree
-     * @param unanimous whether there are other members, and none is known to have a wrong clock or to tell none
+     * @param origin the origin of the time that the node uses
+     * @param offsetMillis how far the node's clock is ahead of the time in use, if the clock is wrong or has jumped.
+     *     Otherwise, how far it is ahead of the members that dispute it, or of those that agree with it
+     * @param unanimous whether there are other members, and none is known to have a wrong clock or to report none
      */
     record Result(ClockState state, long origin, long offsetMillis, boolean unanimous) {}
 
-    /** @param jumpedAway whether the member's clock agreed with this node's, and was then set to another time */
+    /**
+     * The latest reading of a member's clock.
+     *
+     * @param jumpedAway whether the member's clock agreed with this node's, and was then set to another time
+     */
     private record Reading(long origin, long uncertainty, boolean jumpedAway) {}
 
     ClockComparison(long ownOrigin, long maxSkewMillis) {
@@ -46,14 +54,14 @@ final class ClockComparison {
         this.last = new Result(ClockState.UNCONFIRMED, ownOrigin, 0, false);
     }
 
-    /** Sets who the other members are. */
+    /** Sets the other members, and drops the readings of all other nodes. */
     void members(Collection<String> otherMembers) {
         others = Set.copyOf(otherMembers);
         readings.keySet().retainAll(others);
         olderVersions.retainAll(others);
     }
 
-    /** Takes a reading of a member's clock, whose true origin is within the uncertainty of this one. */
+    /** Records a reading of a member's clock. The true origin lies within the uncertainty of the given one. */
     void hear(String member, long origin, long uncertainty) {
         if (others == null || !others.contains(member)) {
             return;
@@ -64,7 +72,7 @@ final class ClockComparison {
         if (before != null) {
             long moved = Math.abs(origin - before.origin()) - uncertainty - before.uncertainty();
             if (moved <= 0 && uncertainty > Math.max(before.uncertainty(), maxSkewMillis / 2)) {
-                // A slow answer that fits the last reading would only blur it.
+                // A slow response that is consistent with the last reading would only make it less precise.
                 return;
             }
             boolean jumps = moved > maxSkewMillis / 2 && agrees(before, last.origin());
@@ -73,7 +81,7 @@ final class ClockComparison {
         readings.put(member, now);
     }
 
-    /** Notes that a member has answered without telling its clock. */
+    /** Records that a member responded without reporting its clock. */
     void hearNone(String member) {
         if (others != null && others.contains(member)) {
             readings.remove(member);
@@ -81,14 +89,15 @@ final class ClockComparison {
         }
     }
 
-    /** Whether the member has answered since this node started or its clock last jumped. */
+    /** Whether the member has responded since this node started, or since this node's clock last jumped. */
     boolean hasHeard(String member) {
         return readings.containsKey(member) || olderVersions.contains(member);
     }
 
     /**
-     * Notes that the node's wall clock has jumped against its monotonic clock. Either may be at fault, for the monotonic one stands still
-     * while a machine sleeps. So the readings, which rest on it, are void.
+     * Records that the node's wall clock has jumped relative to its monotonic clock. Either may be at fault, because
+     * the monotonic clock stops while a machine is suspended. The readings depend on the monotonic clock, so they are
+     * discarded.
      */
     void ownClockJumped() {
         hadMajority = jumped ? hadMajority : last.state().hasMajority();
@@ -96,7 +105,7 @@ final class ClockComparison {
         readings.clear();
     }
 
-    /** Compares all that was heard with the node's wall clock as it is now. */
+    /** Compares all readings with the current origin of the node's wall clock. */
     Result compare(long ownOrigin) {
         jumped &= Math.abs(ownOrigin - last.origin()) > maxSkewMillis;
         last = others == null ? withoutMajority(ownOrigin) : amongMembers(ownOrigin);
@@ -105,7 +114,7 @@ final class ClockComparison {
         return last;
     }
 
-    /** By how much the fastest clock that agrees with this origin is certainly ahead of it. */
+    /** How far the fastest clock that agrees with this origin is certainly ahead of it. */
     long leadMillis(long origin) {
         return readings.values().stream()
                 .filter(reading -> agrees(reading, origin))
@@ -121,7 +130,7 @@ final class ClockComparison {
             return new Result(ClockState.OK, ownOrigin, offsetFromMedian(ownOrigin), unanimous);
         }
         long theirs = median(any -> true, ownOrigin);
-        // The time before a jump is a witness too. Without it, two members could not tell which of them is wrong.
+        // The time from before a jump counts as a vote. Without it, two members could not tell which of them is wrong.
         boolean witness = hadMajority && Math.abs(theirs - last.origin()) <= maxSkewMillis;
         int backing = count(reading -> agrees(reading, theirs)) + (witness ? 1 : 0);
         if (backing >= majority && Math.abs(ownOrigin - theirs) > maxSkewMillis) {
@@ -144,7 +153,9 @@ final class ClockComparison {
         return new Result(ClockState.UNCONFIRMED, ownOrigin, offsetFromMedian(ownOrigin), false);
     }
 
-    /** A clock counts as different only when the round trip cannot explain it. */
+    /**
+     * Whether the reading agrees with the origin. A difference counts only if the round-trip time cannot explain it.
+     */
     private boolean agrees(Reading reading, long origin) {
         return Math.abs(reading.origin() - origin) <= maxSkewMillis + reading.uncertainty();
     }
@@ -157,7 +168,10 @@ final class ClockComparison {
         return ownOrigin - median(reading -> agrees(reading, ownOrigin), ownOrigin);
     }
 
-    /** Of two in the middle the earlier one: a time that is behind ends no value too soon. */
+    /**
+     * The median origin. Of two middle values it takes the earlier, because a time that is behind expires no value too
+     * soon.
+     */
     private long median(Predicate<Reading> which, long ifNone) {
         List<Long> origins = readings.values().stream()
                 .filter(which)

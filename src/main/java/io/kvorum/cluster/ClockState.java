@@ -1,29 +1,32 @@
 package io.kvorum.cluster;
 
-/** What a node knows of its own wall clock. */
+/** How a node's wall clock compares with the clocks of the other members. */
 public enum ClockState {
-    /** Most members agree with it. */
+    /** A majority of the members agrees with the clock. */
     OK,
-    /** Too few members have answered to confirm it, and most of those agree with it. */
+    /** Too few members have responded to confirm the clock, but most of those agree with it. */
     UNCONFIRMED,
-    /** Most members agree on another time. The node goes by theirs. */
+    /** A majority of the members agrees on another time, which the node uses instead. */
     WRONG,
-    /** It was set while the node ran, and too few members have answered since to say which time is right. */
+    /**
+     * The clock was set while the node was running, and too few members have responded since to say which time is
+     * right.
+     */
     JUMPED,
-    /** It differs from at least half of the clocks that the node knows, and no time has a majority. */
+    /** The clock differs from at least half of the clocks that the node knows, and no time has a majority. */
     DISPUTED;
 
-    /** Whether most members agree with the time that the node goes by. */
+    /** Whether a majority of the members agrees with the time that the node uses. */
     public boolean hasMajority() {
         return this == OK || this == WRONG;
     }
 
-    /** Whether the node has no time by which it could end a value. */
+    /** Whether the node lacks a reliable time by which to expire values. */
     public boolean isTimeUnknown() {
         return this == JUMPED || this == DISPUTED;
     }
 
-    /** Whether somebody has to look at the clock. */
+    /** Whether an operator should check the clock. */
     public boolean isAlarming() {
         return this == WRONG || isTimeUnknown();
     }

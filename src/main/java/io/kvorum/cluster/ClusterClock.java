@@ -8,12 +8,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time by which a node stores, ends and removes values. It is the machine's wall clock unless that is wrong by the other members'
- * clocks, or has jumped. Then it is the members' time, or the time from before the jump, carried on by the monotonic clock. Every look at
- * it checks for a jump, so no timestamp is ever made of one. Callable from any thread.
+ * The clock by which a node timestamps, expires and purges values. Normally it shows the machine's wall clock. If a
+ * majority of the members shows that clock to be wrong, it uses their time instead, and after a jump it uses the time
+ * from before the jump. In both cases it advances with the monotonic clock. Every reading checks for a jump, so no
+ * timestamp is ever derived from one. Callable from any thread.
  */
 public final class ClusterClock implements Clock {
-    /** Two clocks cannot be read at the same instant, so a smaller difference proves no jump. */
+    /**
+     * The smallest difference that counts as a jump. The wall clock and the monotonic clock cannot be read at the same
+     * instant.
+     */
     private static final long MIN_JUMP_MILLIS = 1_000;
 
     private final Clock machine;
@@ -24,7 +28,11 @@ public final class ClusterClock implements Clock {
     private volatile Known known;
     private volatile long leadMillis;
 
-    /** @param ownOrigin of the machine's wall clock when it was compared */
+    /**
+     * The latest comparison.
+     *
+     * @param ownOrigin the origin of the machine's wall clock at the time of the comparison
+     */
     private record Known(long ownOrigin, ClockComparison.Result result) {}
 
     /** @param maxSkewMillis by how much two clocks may differ and still agree */
@@ -69,7 +77,7 @@ public final class ClusterClock implements Clock {
         return result().unanimous();
     }
 
-    /** What the node knows of the machine's wall clock at this moment. */
+    /** The current state of the machine's wall clock. */
     public ClockState state() {
         return result().state();
     }
@@ -79,17 +87,17 @@ public final class ClusterClock implements Clock {
         return result().offsetMillis();
     }
 
-    /** Sets who the other members are. */
+    /** Sets the other members. */
     public synchronized void members(Collection<String> others) {
         comparison.members(others);
         compare();
     }
 
     /**
-     * Takes a member's answer, which has just arrived.
+     * Records a member's response to a ping. Must be called as soon as the response arrives.
      *
-     * @param wallMillis what its wall clock showed; empty when its version does not tell
-     * @param askedNanos when it was asked
+     * @param wallMillis what the member's wall clock showed; empty if its version does not report that
+     * @param askedNanos when the ping was sent
      */
     public synchronized void hear(String member, OptionalLong wallMillis, long askedNanos) {
         noticeJump();
@@ -102,7 +110,7 @@ public final class ClusterClock implements Clock {
         compare();
     }
 
-    /** Whether the member has answered since this node started or its clock last jumped. */
+    /** Whether the member has responded since this node started, or since this node's clock last jumped. */
     public synchronized boolean hasHeard(String member) {
         return comparison.hasHeard(member);
     }
@@ -150,7 +158,7 @@ public final class ClusterClock implements Clock {
         return known.result();
     }
 
-    /** Yields the origin of the machine's wall clock. */
+    /** Checks for a jump, and returns the current origin of the machine's wall clock. */
     private long noticeJump() {
         long origin = ownOrigin();
         if (isJump(origin, known)) {
@@ -165,7 +173,10 @@ public final class ClusterClock implements Clock {
         return Math.abs(ownOrigin - before.ownOrigin()) > jumpMillis;
     }
 
-    /** Reads again when the thread was held up between the two clocks, which would look like a jump. */
+    /**
+     * The origin of the machine's wall clock. Reads again if the thread was paused between the two clocks, which would
+     * look like a jump.
+     */
     private long ownOrigin() {
         long before = millis(machine.nanoTime());
         long wall = machine.wallMillis();

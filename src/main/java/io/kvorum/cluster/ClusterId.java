@@ -6,19 +6,19 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tells apart clusters that have the same name, and a cluster from the empty one that replaces it.
+ * The id that distinguishes clusters with the same name, and a cluster from an empty one that replaces it.
  *
- * <p>Every node repeats the lowest id in the member list as an attribute of its own entry, and proposes one if there is none. The id
- * therefore lasts as long as any member's disk, and older builds pass it on. It begins with the time, so the original wins when a survivor
- * meets nodes that have started over without it.
+ * <p>Every node copies the lowest id in the member list into an attribute of its own entry, and proposes an id if there
+ * is none. The id therefore lasts as long as any member's disk, and older builds pass it on. It begins with its
+ * creation time, so the original id wins when a surviving node meets nodes that have started over without it.
  */
 public final class ClusterId {
-    /** The attribute of a {@link MemberEntry}. */
+    /** The name of the {@link MemberEntry} attribute that holds the id. */
     public static final String ATTRIBUTE = "clusterId";
 
     private ClusterId() {}
 
-    /** Empty until a node has proposed one, which takes level 2. */
+    /** The cluster's id; empty until a node has proposed one, which requires level 2. */
     public static Optional<String> of(Topology topology) {
         return topology.nodeIds().stream()
                 .map(node -> topology.attributesOf(node).get(ATTRIBUTE))

@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the voters have elected about the layout. Each voter list carries it, and the member list has a copy, because every call between
- * nodes compares that.
+ * The voters' decisions about the layout: the last completed move, the move in progress, and the change that operators
+ * have requested. Each voter list carries these decisions. The member list has a copy, which spreads quickly because
+ * every call between nodes compares member lists.
  *
  * @param version grows with every election that changes anything here
- * @param last the move that led to the present layout; null before the first switch
- * @param next the move that is under way; null when there is none
- * @param wanted what operators have asked for and is not there yet; null when there is nothing
+ * @param last the move that led to the current layout; null before the first switch
+ * @param next the move in progress; null if there is none
+ * @param wanted what operators have requested and the cluster does not have yet; null if there is nothing
  */
 public record ElectedLayout(long version, Move last, Move next, LayoutChange wanted) {
-    /** Of a cluster that has never moved. */
+    /** The state of a cluster that has never had a move. */
     public static final ElectedLayout NONE = new ElectedLayout(0, null, null, null);
 
-    /** Only clusters that were apart can have two layouts of one version. */
+    /** Orders by version. Ties occur only between clusters that have run separately, and are broken by the text. */
     private static final Comparator<ElectedLayout> PRECEDENCE =
             Comparator.comparingLong(ElectedLayout::version).thenComparing(ElectedLayout::toString);
 
@@ -33,12 +34,12 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
         return next != null;
     }
 
-    /** N, W and R of all nodes; null while no move has changed them. */
+    /** The N, W and R of all nodes; null if no move has changed them. */
     public QuorumSpec quorum() {
         return last == null ? null : last.quorum();
     }
 
-    /** N, W and R of a node with this configuration. */
+    /** The N, W and R in force on a node with this configuration. */
     public QuorumSpec quorumOr(QuorumSpec configured) {
         return quorum() == null ? configured : quorum();
     }
@@ -48,12 +49,12 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
         return last == null ? Map.of() : last.members().zones();
     }
 
-    /** Whether a move under way makes this node a replica. */
+    /** Whether the move in progress includes this node in the next layout. */
     public boolean leadsTo(String id) {
         return next != null && next.members().contains(id);
     }
 
-    /** The successor in which an operator asks for this, or for nothing any more. */
+    /** The successor in which an operator requests this change, or withdraws the request if the change is null. */
     public ElectedLayout wanting(LayoutChange changeOrNull) {
         return new ElectedLayout(version + 1, last, next, changeOrNull);
     }
@@ -68,26 +69,29 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
         return new ElectedLayout(version + 1, next, null, stillWantedOrNull);
     }
 
-    /** The successor that stays with the present layout for now. */
+    /** The successor that calls the move off but keeps the requested change, so that the move can begin again. */
     public ElectedLayout calledOff() {
         return new ElectedLayout(version + 1, last, null, wanted);
     }
 
-    /** The successor that stays with the present layout for good. It lets the joining nodes go, or the move would begin again for them. */
+    /**
+     * The successor that cancels the move for good. It also requests the removal of the joining nodes, which would
+     * otherwise trigger a new move.
+     */
     public ElectedLayout cancelled(List<String> joining) {
         return new ElectedLayout(
                 version + 1, last, null, joining.isEmpty() ? null : new LayoutChange(null, null, List.of(), joining));
     }
 
-    /** The later of the two; the same whichever is asked. */
+    /** The later of the two layouts. Commutative. */
     public ElectedLayout or(ElectedLayout other) {
         return equals(other) || PRECEDENCE.compare(this, other) > 0 ? this : other;
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is anything else
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static ElectedLayout parse(String text) {
         return LayoutCodec.decode(text);

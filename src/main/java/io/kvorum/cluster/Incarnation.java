@@ -4,13 +4,13 @@ import io.kvorum.port.Entropy;
 import io.kvorum.version.WholeNumber;
 
 /**
- * One start of a node with its data, told to the others with every call. A node whose disk was replaced or rolled back
- * cannot know it by itself; whoever remembers a start of it that it does not remember can. Written as {@code
- * 2-17-5f0c2a9be1d34c77}.
+ * One start of a node with its data directory, written as {@code 2-17-5f0c2a9be1d34c77}. Nodes state their incarnation
+ * in every call. A node cannot tell by itself that its disk was replaced or rolled back, but a peer can: it remembers
+ * an incarnation that the node does not.
  *
- * @param generation grows whenever the node finds out that it lost data, at least 1
+ * @param generation grows whenever the node finds out that it has lost data; at least 1
  * @param starts grows with each start in this generation, and every few seconds while the node writes; at least 1
- * @param mark sixteen hex digits that no two starts share
+ * @param mark sixteen random hex digits that are unique to this start
  */
 public record Incarnation(long generation, long starts, String mark) {
     private static final int MARK_DIGITS = 16;
@@ -48,20 +48,23 @@ public record Incarnation(long generation, long starts, String mark) {
         return generation == other.generation && mark.equals(other.mark);
     }
 
-    /** The life that begins when the node learns that it lost data, from others that know of a later one. */
+    /**
+     * The incarnation that begins when the node learns that it has lost data, from a peer that remembers the given
+     * incarnation.
+     */
     Incarnation renewedAfter(Incarnation known, Entropy entropy) {
         return new Incarnation(Math.max(generation, known.generation) + 1, 1, freshMark(entropy));
     }
 
-    /** Whether this one came later than the other. */
+    /** Whether this incarnation is later than the given one. */
     public boolean follows(Incarnation known) {
         return generation > known.generation || (generation == known.generation && starts > known.starts);
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is not of that form
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static Incarnation parse(String text) {
         String[] parts = text.split("-", -1);

@@ -14,22 +14,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A node's own life, the starts before it, and the latest that it knows of each other node. One line of JSON on disk:
- *
+ * A node's restart history, by which lost data is detected: its current incarnation, its earlier ones, and the latest
+ * that it knows of each other node. On disk, this is one line of JSON:
  * <pre>{"own":"1-3-5f0c2a9be1d34c77","past":["1-2-77aa02c1b3d4e5f6"],"known":{"node2":"1-9-a6b1c2d3e4f50617"},
  * "checksum":"1c291ca3"}</pre>
  *
  * <p>Immutable; callable from any thread.
  */
 public final class Incarnations {
-    /** So many earlier starts are remembered. When another node names an older one, it is believed. */
+    /** How many earlier starts are remembered. If a peer names an older start, that start is assumed to be genuine. */
     private static final int PAST = 64;
 
     private static final String QUARANTINED = "quarantined";
 
     private final Incarnation own;
     private final String ownText;
-    /** The starts of this generation before the present one, each as far as it advanced, latest first. */
+    /** The earlier starts of this generation, latest first, each at the count to which it had advanced. */
     private final List<Incarnation> past;
 
     private final SortedMap<String, String> known;
@@ -45,7 +45,7 @@ public final class Incarnations {
         this.known = Collections.unmodifiableSortedMap(known);
     }
 
-    /** A node that knows of nobody else. */
+    /** The history of a node that knows no other node. */
     public static Incarnations of(Incarnation own) {
         return new Incarnations(own, List.of(), new TreeMap<>(), false);
     }
@@ -54,22 +54,22 @@ public final class Incarnations {
         return own;
     }
 
-    /** The own life as text. */
+    /** This node's incarnation as text. */
     public String ownText() {
         return ownText;
     }
 
-    /** The latest known life of another node as text, null when none is known. */
+    /** The latest known incarnation of another node as text, or null if none is known. */
     public String knownText(String node) {
         return known.get(node);
     }
 
-    /** Whether any other node was ever heard of with these data. */
+    /** Whether this data directory has ever known another node. */
     public boolean knowAnybody() {
         return !known.isEmpty();
     }
 
-    /** The ids of all other nodes that were ever heard of with these data. */
+    /** The ids of all other nodes that this data directory has ever known. */
     public Set<String> knownNodes() {
         return known.keySet();
     }
@@ -82,17 +82,25 @@ public final class Incarnations {
         return new Incarnations(own.startedAgain(entropy), before, known, quarantined);
     }
 
-    /** What follows when another node remembers {@code remembered} of this one, and so knows that it lost data. */
+    /**
+     * The history after a peer has revealed, by remembering {@code remembered} of this node, that this node has lost
+     * data.
+     */
     public Incarnations renewed(Incarnation remembered, Entropy entropy) {
         return new Incarnations(own.renewedAfter(remembered, entropy), List.of(), known, quarantined);
     }
 
-    /** The same start after further writes. A copy of the files from before is then {@linkplain #isBehind behind}. */
+    /**
+     * The history after further writes in the same start. An earlier copy of the node's files is then
+     * {@linkplain #isBehind behind}.
+     */
     public Incarnations advanced() {
         return new Incarnations(own.advanced(), past, known, quarantined);
     }
 
-    /** Whether the records come from old files, and have yet to be checked for values that the others have purged. */
+    /**
+     * Whether the records come from old files, and must still be checked for values that the other nodes have purged.
+     */
     public boolean isQuarantined() {
         return quarantined;
     }
@@ -101,7 +109,10 @@ public final class Incarnations {
         return new Incarnations(own, past, known, on);
     }
 
-    /** Whether another node remembers a start or writes of this one that this one does not: its data are not all it once had. */
+    /**
+     * Whether a peer remembers a start or writes of this node that this node does not, which means that this node has
+     * lost data.
+     */
     public boolean isBehind(Incarnation remembered) {
         if (remembered.generation() != own.generation()) {
             return remembered.generation() > own.generation();
@@ -120,7 +131,7 @@ public final class Incarnations {
         return isRemembered && !atThatCount.isSameStart(remembered);
     }
 
-    /** The same with what another node tells of itself, unless that is older than what is known. */
+    /** This history with the incarnation that another node reported, unless a later one is already known. */
     public Incarnations heard(String node, Incarnation incarnation) {
         String before = known.get(node);
         if (before != null && !incarnation.follows(Incarnation.parse(before))) {
@@ -132,16 +143,16 @@ public final class Incarnations {
     }
 
     /**
-     * Whether a call tells nothing new: cheap, for it is asked with every call.
+     * Whether a call brings no new incarnation. This check is cheap, because it runs for every call.
      *
-     * @param incarnation what the other node says of itself, null when nothing
-     * @param knows what it knows of this one, null when nothing
+     * @param incarnation the other node's own incarnation, or null if it sent none
+     * @param knows the incarnation that the other node knows of this one, or null if it sent none
      */
     public boolean agree(String node, String incarnation, String knows) {
         return incarnation != null && incarnation.equals(known.get(node)) && ownText.equals(knows);
     }
 
-    /** One line of JSON without its newline, closed by a checksum. */
+    /** Encodes the history as one line of JSON that ends with a checksum, without a newline. */
     public byte[] toJson() {
         return JsonBytes.sealed(json -> {
             if (quarantined) {
@@ -162,9 +173,9 @@ public final class Incarnations {
     }
 
     /**
-     * Reads what {@link #toJson} wrote.
+     * Parses the output of {@link #toJson}.
      *
-     * @throws MalformedRecordException when the checksum fails or the content is something else
+     * @throws MalformedRecordException if the checksum fails or the content has any other form
      */
     public static Incarnations fromJson(byte[] line) throws MalformedRecordException {
         return StrictJson.readSealed(line, "restart history", json -> {

@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What an operator has asked of the layout. It outlives a move that is called off, so that the move begins again.
+ * A change of the layout that an operator has requested. The request outlives a move that is called off, so that the
+ * move begins again.
  *
- * @param quorum null keeps N, W and R
- * @param zones whether the next ring goes by the zones that the nodes name; null keeps the present ones
- * @param joining nodes that the move waits for, sorted
- * @param leaving members and joining nodes to let go, sorted
+ * @param quorum the new N, W and R; null keeps the current ones
+ * @param zones whether the next ring uses the zones that the nodes declare; null keeps the current zones
+ * @param joining the nodes that the move waits for, sorted
+ * @param leaving the members and joining nodes to remove, sorted
  */
 public record LayoutChange(QuorumSpec quorum, Boolean zones, List<String> joining, List<String> leaving) {
-    /** Only takes in the nodes that want to join. */
+    /** No explicit change. A move then only admits the nodes that have asked to join. */
     public static final LayoutChange NONE = new LayoutChange(null, null, List.of(), List.of());
 
     public LayoutChange {
@@ -26,7 +27,7 @@ public record LayoutChange(QuorumSpec quorum, Boolean zones, List<String> joinin
         return new LayoutChange(otherOrNull, zones, joining, leaving);
     }
 
-    /** The part of it that the cluster does not have yet. */
+    /** The part of this change that the cluster does not have yet. */
     public LayoutChange leftIn(Topology topology) {
         Map<String, String> inForce = topology.ringMembers().zones();
         boolean hasZones = zones == null

@@ -10,12 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An elected layout as one text: its version, the last move, the next move and the wanted change, with {@code |} between them and
- * {@code /} between their parts. What is not there is empty.
- *
+ * The text form of an {@link ElectedLayout}: its version, the last move, the next move and the requested change. These
+ * are separated by {@code |}, and their parts by {@code /}. Anything absent is empty.
  * <pre>2|1/5/a:east,b:west,c:north/n=3,w=2,r=2/b=kv2:8080,c=kv3:8080/||n=1,w=1,r=1/off//b,c</pre>
  *
- * <p>Readers throw {@link IllegalArgumentException} for whatever a writer would have spelt otherwise.
+ * <p>Decoding throws {@link IllegalArgumentException} for any text that encoding would not have produced.
  */
 final class LayoutCodec {
     private LayoutCodec() {}
@@ -106,7 +105,7 @@ final class LayoutCodec {
         Map<String, String> zones = new TreeMap<>();
         for (String item : items(text)) {
             String[] parts = item.split(":", 2);
-            // Zones are named as nodes are.
+            // Zone names follow the same rules as node ids.
             Arrays.stream(parts).forEach(Member::requireId);
             ids.add(parts[0]);
             if (parts.length == 2) {
@@ -122,7 +121,10 @@ final class LayoutCodec {
         return ids;
     }
 
-    /** More items than a cluster has members stay in the last one, which then is of no known form. */
+    /**
+     * Splits a comma-separated list. Items beyond the maximum cluster size stay in the last item, which then fails to
+     * parse.
+     */
     static List<String> items(String text) {
         return text.isEmpty() ? List.of() : List.of(text.split(",", Topology.MAX_MEMBERS));
     }

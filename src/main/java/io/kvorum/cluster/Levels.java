@@ -14,13 +14,17 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * What a node knows of the levels that it and the others speak, require and use, and what follows from that. A level rises in two
- * steps, so that no node which does not speak it can slip in: a node <em>requires</em> a level once every member has said that it
- * speaks it, and <em>uses</em> it once every member has said that it requires it. A node that founds a cluster does not
- * wait for members that have never run: see {@link #foundingLevel}.
+ * A node's view of the levels (format versions) in its cluster, and the rules for raising the level during a rolling
+ * upgrade.
  *
- * <p>On disk one line of JSON; what the node speaks and requires follows from its build and its directory:
+ * <p>A node <em>speaks</em> a level if its build and its settings support it. The level rises in two steps, so that no
+ * node that does not speak it can slip in. A node <em>requires</em> a level, and admits no node below it, once every
+ * member has reported that it speaks the level. A node <em>uses</em> the level, and writes its formats, once every
+ * member has reported that it requires the level. A node that founds a cluster does not wait for members that have
+ * never run; see {@link #foundingLevel}.
  *
+ * <p>On disk, this is one line of JSON. It omits what the node speaks and requires, which follow from its build and its
+ * data directory:
  * <pre>{"uses":1,"heard":{"node2":"build=2,speaks=2,requires=1,uses=1"},"checksum":"1c291ca3"}</pre>
  *
  * <p>Immutable; callable from any thread.
@@ -29,7 +33,6 @@ public final class Levels {
     private final String node;
     private final SpokenLevels own;
     private final String ownText;
-    /** The latest that each other node told. */
     private final SortedMap<String, String> heard;
 
     private Levels(String node, SpokenLevels own, SortedMap<String, String> heard) {
@@ -39,7 +42,7 @@ public final class Levels {
         this.heard = Collections.unmodifiableSortedMap(heard);
     }
 
-    /** Of a node that has heard from nobody. */
+    /** The view of a node that has not heard from any other node. */
     public static Levels of(String node, SpokenLevels own) {
         return new Levels(node, own, new TreeMap<>());
     }
@@ -52,34 +55,34 @@ public final class Levels {
         return own;
     }
 
-    /** What this node tells the others. */
+    /** This node's levels, as it reports them to other nodes. */
     public String ownText() {
         return ownText;
     }
 
-    /** What each other node told last, by its id; unmodifiable. */
+    /** The latest report of each other node, by id; unmodifiable. */
     public SortedMap<String, String> heard() {
         return heard;
     }
 
     /**
-     * Whether a call tells nothing new: cheap, for it is asked with every call.
+     * Whether a call reports nothing new about levels. This check is cheap, because it runs for every call.
      *
-     * @param told null when the node said nothing of levels
+     * @param told the other node's report, or null if it sent none
      */
     public boolean agree(String other, String told) {
         String known = heard.get(other);
         return known != null && known.equals(told == null ? "" : told);
     }
 
-    /** The same with what another node tells. */
+    /** This view with another node's latest report. */
     public Levels heard(String other, String told) {
         SortedMap<String, String> more = new TreeMap<>(heard);
         more.put(other, told == null ? "" : told);
         return new Levels(node, own, more);
     }
 
-    /** The same without what nodes told that are no members: should they come back, they may run another build. */
+    /** This view without the reports of nodes that are not members, because those may come back with another build. */
     public Levels heardOf(Collection<String> members) {
         if (members.containsAll(heard.keySet())) {
             return this;
@@ -89,61 +92,69 @@ public final class Levels {
         return new Levels(node, own, less);
     }
 
-    /** The same once the directory takes no build any more that speaks less. */
+    /** This view after the data directory has been marked to reject builds below the level. */
     public Levels requiring(int level) {
         return new Levels(node, new SpokenLevels(own.build(), own.speaks(), level, own.uses()), heard);
     }
 
-    /** The same once this node writes the forms of the level. */
+    /** This view after the node has begun to write the formats of the level. */
     public Levels using(int level) {
         return new Levels(node, new SpokenLevels(own.build(), own.speaks(), own.requires(), level), heard);
     }
 
     /**
-     * What this node is to require: all members speak it, or one of them uses it, which proves that all did. Never less than before.
+     * The level that this node should require. Either all members speak it, or one of them uses it, which proves that
+     * all did. The result never decreases.
      *
-     * @param members ids of all members, whether they are up or down
+     * @param members the ids of all members, whether they are up or down
      */
     public int due(Collection<String> members) {
         int spoken = Math.max(least(members, SpokenLevels::speaks), mostUsed(members));
         return Math.max(own.requires(), Math.min(own.speaks(), spoken));
     }
 
-    /** What this node may use: all members require it, or one of them uses it. Never less than before. */
+    /**
+     * The level that this node may use: either all members require it, or one of them uses it. The result never
+     * decreases.
+     */
     public int usable(Collection<String> members) {
         int required = Math.max(least(members, SpokenLevels::requires), mostUsed(members));
         return Math.max(own.uses(), Math.min(own.requires(), required));
     }
 
     /**
-     * What a node that has founded its cluster may require and use, whatever the silent members speak.
+     * The level that a founder of the cluster may require and use, without waiting for members that have not reported.
      *
-     * @param agreed the level that all founders spoke; a member that has come since and speaks less lowers it
+     * @param agreed the level that all founders spoke. A member that has since reported a lower level lowers the result
      */
     public int foundingLevel(int agreed) {
         return heard.keySet().stream().mapToInt(id -> said(id).speaks()).reduce(agreed, Math::min);
     }
 
     /**
-     * Whether a node would not understand the forms that this one writes. Cheap when it tells the same as this one, as most do.
+     * Whether the reporting node would not understand the formats that this node writes. The check is cheap in the
+     * usual case that both report the same.
      *
-     * @param told null when it said nothing of levels
+     * @param told the other node's report, or null if it sent none
      */
     public boolean isTooLittle(String told) {
         return !ownText.equals(told) && SpokenLevels.parse(told).speaks() < own.uses();
     }
 
-    /** What a node must speak that wants to become a member: what this node requires, and all members that it has heard. */
+    /**
+     * The level that a node must speak to become a member: the highest that this node or any member is known to
+     * require.
+     */
     public int requiredOfNewcomers(Collection<String> members) {
         return members.stream().mapToInt(id -> said(id).requires()).reduce(own.requires(), Math::max);
     }
 
-    /** Whether a member is known to speak less than this level, so that the cluster does not reach it by itself. */
+    /** Whether a member is known not to speak this level, so that the cluster cannot reach it without an operator. */
     public boolean isHeldBack(Collection<String> members, int level) {
         return members.stream().anyMatch(id -> (id.equals(node) || heard.containsKey(id)) && said(id).speaks() < level);
     }
 
-    /** Why the members cannot use this level yet, a few words for each that holds it back. */
+    /** Why the cluster cannot use this level yet, as a short phrase for each member that holds it back. */
     public List<String> holdingBack(Collection<String> members, int level) {
         List<String> reasons = new ArrayList<>();
         List<String> following = new ArrayList<>();
@@ -174,7 +185,7 @@ public final class Levels {
         return members.stream().mapToInt(id -> said(id).uses()).reduce(own.uses(), Math::max);
     }
 
-    /** One line of JSON without its newline, closed by a checksum. */
+    /** Encodes this view as one line of JSON that ends with a checksum, without a newline. */
     public byte[] toJson() {
         return JsonBytes.sealed(json -> {
             json.writeNumberField("uses", own.uses());
@@ -187,10 +198,10 @@ public final class Levels {
     }
 
     /**
-     * Reads what {@link #toJson} wrote.
+     * Parses the output of {@link #toJson}.
      *
-     * @param own what the node says of itself now, but for the level that it uses
-     * @throws MalformedRecordException when the checksum fails or the content is something else
+     * @param own the node's current levels, except for the level in use, which comes from the line
+     * @throws MalformedRecordException if the checksum fails or the content has any other form
      */
     public static Levels fromJson(byte[] line, String node, SpokenLevels own) throws MalformedRecordException {
         return StrictJson.readSealed(line, "list of protocol levels", json -> {

@@ -4,26 +4,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node of the cluster.
+ * A node of the cluster, with its address.
  *
- * @param id unique in the cluster: 1 to 64 letters, digits, dots, underscores and hyphens, a letter or digit first
- * @param address where peers reach it, {@code host:port}; an IPv6 host stands in brackets
+ * @param id unique in the cluster: 1 to 64 letters, digits, dots, underscores and hyphens, beginning with a letter or
+ *     digit
+ * @param address where peers reach the node, as {@code host:port}; an IPv6 host is enclosed in brackets
  */
 public record Member(String id, String address) {
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern ADDRESS =
             Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,252}|\\[(?=[^]]*:)[0-9A-Fa-f:.]{2,45}]):([1-9][0-9]{0,4})");
 
-    /** @throws IllegalArgumentException when the id or the address is not of its form; the message says which */
+    /** @throws IllegalArgumentException if the id or the address is malformed; the message says which */
     public Member {
         requireId(id);
         parse(address);
     }
 
     /**
-     * Checks a node id on its own.
+     * Validates a node id.
      *
-     * @throws IllegalArgumentException saying what a node id looks like
+     * @throws IllegalArgumentException if the id is malformed; the message describes a valid one
      */
     public static void requireId(String id) {
         if (!isId(id)) {
@@ -37,7 +38,7 @@ public record Member(String id, String address) {
         return text != null && ID.matcher(text).matches();
     }
 
-    /** The host part of the address, an IPv6 one without its brackets. */
+    /** The host part of the address, without the brackets of an IPv6 host. */
     public String host() {
         String host = parse(address).group(1);
         return host.charAt(0) == '[' ? host.substring(1, host.length() - 1) : host;

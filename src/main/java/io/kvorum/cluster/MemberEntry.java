@@ -10,37 +10,43 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What the topology knows of one node id: a member, or one that left and is remembered, so that a merge with an old
- * topology does not bring it back.
+ * The topology's entry for one node id. A node that has left keeps its entry, so that merging with an old topology
+ * cannot bring it back.
  *
- * @param member id and last known address
- * @param status whether it belongs to the cluster
- * @param changedAt the epoch in which the node came, went or moved, at least 1
- * @param describedAt the epoch in which the attributes changed; 0 while there are none. Apart from the other, by which nodes find out
- *     what they may have missed
- * @param attributes what else the node says of itself, from level 2 on: {@link #LEVEL}, {@link #TLS}, {@link #ZONE}, and whatever
- *     later builds add, which is kept and passed on; by name, unmodifiable
+ * @param member the node's id and last known address
+ * @param status whether the node belongs to the cluster
+ * @param changedAt the epoch in which the node last joined, left or changed its address; at least 1
+ * @param describedAt the epoch in which the attributes last changed; 0 if there are none. This is separate from
+ *     {@code changedAt}, from which nodes work out what data they may have missed
+ * @param attributes what else the node reports about itself, from level 2 on, such as {@link #LEVEL}, {@link #TLS} and
+ *     {@link #ZONE}. Attributes of later builds are kept and passed on. Sorted by name, and unmodifiable
  */
 public record MemberEntry(
         Member member, Status status, long changedAt, long describedAt, SortedMap<String, String> attributes) {
     /** The highest level that the node speaks. */
     public static final String LEVEL = "level";
-    /** Whether the node speaks TLS with others, {@code yes} or {@code no}. */
+    /** Whether the node uses TLS with its peers: {@code yes} or {@code no}. */
     public static final String TLS = "tls";
-    /** Where the node stands; not there when nobody said. */
+    /** The zone that the node declares; absent if none is configured. */
     public static final String ZONE = "zone";
 
-    /** The zone that the ring gave the node when it came in without a move; it stays when {@link #ZONE} changes. */
+    /**
+     * The zone that the ring gave the node when it joined without a move. It does not follow later changes of
+     * {@link #ZONE}.
+     */
     public static final String FIRST_ZONE = "firstZone";
 
-    /** N, W and R by the configuration of a node that is joining. */
+    /** The N, W and R in the configuration of a joining node. */
     public static final String QUORUM = "quorum";
 
-    /** There, as {@code yes}, while the node has founded a cluster that may turn out to name zones. */
+    /**
+     * Set to {@code yes} on a founder of the cluster, for as long as the new cluster may still enable zones
+     * automatically.
+     */
     public static final String FOUNDER = "founder";
 
     private static final Pattern NAME = Pattern.compile("[a-z][A-Za-z0-9]{0,31}");
-    /** No spaces, and nothing that JSON would have to escape. */
+    /** The form of an attribute's value: no spaces, and nothing that JSON would have to escape. */
     private static final Pattern TEXT = Pattern.compile("[!#-\\[\\]-~]{1,256}");
 
     /** Whether a node belongs to the cluster. */
@@ -64,8 +70,9 @@ public record MemberEntry(
     }
 
     /**
-     * The total order of what may be known of one id. The later change wins; of two made in one epoch on two sides
-     * leaving wins, because a node taken in by mistake is worse than one that has to join again.
+     * The total order that decides between two entries for one id. The later change wins. If two nodes made conflicting
+     * changes in the same epoch, leaving wins, because a node admitted by mistake is worse than one that has to join
+     * again.
      */
     private static final Comparator<MemberEntry> PRECEDENCE = Comparator.comparingLong(MemberEntry::changedAt)
             .thenComparing(MemberEntry::status)
@@ -93,7 +100,7 @@ public record MemberEntry(
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }
 
-    /** One of which nothing else is said. */
+    /** An entry without attributes. */
     MemberEntry(Member member, Status status, long changedAt) {
         this(member, status, changedAt, 0, Collections.emptySortedMap());
     }
@@ -102,12 +109,12 @@ public record MemberEntry(
         return new MemberEntry(member, status, changedAt, epoch, new TreeMap<>(other));
     }
 
-    /** The same with another status as of an epoch, unless it has changed later. */
+    /** This entry with another status as of the given epoch, or as of its last change if that is later. */
     MemberEntry as(Status other, long epoch) {
         return new MemberEntry(member, other, Math.max(changedAt, epoch), describedAt, attributes);
     }
 
-    /** The zone that an attribute names; null when it names none. */
+    /** The zone named in the given attribute; null if the attribute is absent or is not a valid name. */
     String zone(String attribute) {
         String zone = attributes.get(attribute);
         return Member.isId(zone) ? zone : null;
@@ -117,7 +124,6 @@ public record MemberEntry(
         return new MemberEntry(elsewhere, status, epoch, describedAt, attributes);
     }
 
-    /** The node's id. */
     public String id() {
         return member.id();
     }
@@ -127,7 +133,7 @@ public record MemberEntry(
         return status == Status.MEMBER;
     }
 
-    /** The one of two entries for the same id that wins; the same whichever is asked. */
+    /** The winner of two entries for the same id. Commutative. */
     MemberEntry or(MemberEntry other) {
         return PRECEDENCE.compare(this, other) >= 0 ? this : other;
     }

@@ -5,14 +5,17 @@ import io.kvorum.ring.RingMembers;
 import java.util.List;
 
 /**
- * The way from one layout to the next.
+ * An online change from one layout to the next. The next replicas copy their keys while requests use both layouts, and
+ * then the voters elect the <em>switch</em> to the next layout.
  *
- * @param number the version of the {@link ElectedLayout} that began it
- * @param epoch at which its nodes come and go in the member list; above all that its proposer knew
- * @param members of the next layout, with their zones
- * @param quorum of the next layout; null while no move has changed N, W or R, and each node goes by its configuration
- * @param joining those of the members that are none of the present layout
- * @param leaving the present members that are none of the next layout
+ * @param number the version of the {@link ElectedLayout} that began the move
+ * @param epoch the epoch at which the move's nodes join and leave the member list; greater than any epoch that its
+ *     proposer knew
+ * @param members the members of the next layout, with their zones
+ * @param quorum the N, W and R of the next layout; null if no move has changed them, so that each node uses its
+ *     configuration
+ * @param joining the members of the next layout that are not in the current one
+ * @param leaving the members of the current layout that are not in the next one
  */
 public record Move(
         long number, long epoch, RingMembers members, QuorumSpec quorum, List<Member> joining, List<String> leaving) {

@@ -1,16 +1,19 @@
 package io.kvorum.cluster;
 
-/** Publishes a node's judgement of its own health. The home loop writes it, and any thread reads it. */
+/**
+ * The holder of a node's diagnosis of its own health. The home loop writes the diagnosis, and any thread may read it.
+ */
 public final class NodeHealth {
     private volatile Diagnosis diagnosis = Diagnosis.HEALTHY;
     private volatile boolean hadRequest;
 
     /**
-     * Clients lose little by avoiding a healthy node, so they hear of a suspicion. Operators hear only of what has lasted.
+     * What is wrong with the node, at two degrees of certainty. Clients are told of a mere suspicion, because avoiding
+     * a healthy node costs them little. Operators are told only of a sickness that has persisted.
      *
      * @param suspected null while nothing is suspected or confirmed
      * @param confirmed null while nothing is confirmed
-     * @param shedsTraffic whether load balancers should take the node out
+     * @param shedsTraffic whether load balancers should take the node out of rotation
      */
     public record Diagnosis(Sickness suspected, Sickness confirmed, boolean shedsTraffic) {
         public static final Diagnosis HEALTHY = new Diagnosis(null, null, false);
@@ -24,9 +27,9 @@ public final class NodeHealth {
         diagnosis = next;
     }
 
-    /** A client uses the node, so frequent checks are worth their cost. */
+    /** Records that a client is using the node, which makes frequent health checks worth their cost. */
     public void noteRequest() {
-        // The read keeps the loops from writing to one cache line with every request.
+        // Reading first keeps the event loops from writing to a shared cache line on every request.
         if (!hadRequest) {
             hadRequest = true;
         }

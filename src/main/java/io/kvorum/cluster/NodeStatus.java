@@ -3,29 +3,30 @@ package io.kvorum.cluster;
 import java.util.List;
 
 /**
- * How a node is, in its own words. What it does not know, or its version does not say, is null.
+ * A node's report of its own status. A component is null if the node does not know it, or if its version does not
+ * report it.
  *
- * @param state {@code up}, {@code receiving} while it has yet to receive key ranges, or {@code starting} while it does not know
- *     yet whether it holds all that it should; later versions may know others
- * @param version of its software
- * @param level whose forms it writes
- * @param epoch of the member list that it goes by
- * @param keys that hold a value
- * @param diskUsedBytes room that its files take
- * @param diskFreeBytes room left on the disk of its data directory
- * @param memoryUsedBytes what its records count against the limit
- * @param memoryLimitBytes at which it refuses writes
- * @param voting how it stands with conditional writes
- * @param accounts the same on nodes that have the same accounts; null on one that has none
- * @param clock how its clock compares with those of the others
- * @param copied how much of its keys of the move under way it has copied, 0 to 1; null when it has none to copy
- * @param unreachable the members and joining nodes to which its last call failed
- * @param requests of clients, which it has answered
- * @param storage where it keeps its records
- * @param sickness null while it is healthy
- * @param quotas those in force
- * @param staleFiles how many of the files that it follows, or groups of them, failed to reload
- * @param oldFiles whether it is checking old files, and what it has set aside
+ * @param state {@link #UP}, {@link #RECEIVING} or {@link #STARTING}; later versions may add others
+ * @param version the version of the node's software
+ * @param level the level whose formats the node writes
+ * @param epoch the epoch of the node's member list
+ * @param keys the number of keys that hold a value
+ * @param diskUsedBytes the size of the node's files
+ * @param diskFreeBytes the free space on the disk of the data directory
+ * @param memoryUsedBytes how much the node's records count against the memory limit
+ * @param memoryLimitBytes the usage at which the node refuses writes
+ * @param voting whether the node is ready for conditional writes
+ * @param accounts a text that is equal on nodes with the same accounts; null on a node without accounts
+ * @param clock how the node's clock compares with those of the other members
+ * @param copied the fraction of its keys that the node has copied in the current move, 0 to 1; null if it has none to
+ *     copy
+ * @param unreachable the members and joining nodes to which the node's last call failed
+ * @param requests the client requests that the node has served
+ * @param storage where the node keeps its records
+ * @param sickness null while the node is healthy
+ * @param quotas the quotas in force
+ * @param staleFiles how many of the watched files, or groups of files, failed to reload
+ * @param oldFiles whether the node is checking old files, and what it has set aside
  */
 public record NodeStatus(
         String state,
@@ -48,14 +49,14 @@ public record NodeStatus(
         List<QuotaStatus> quotas,
         Long staleFiles,
         OldFilesStatus oldFiles) {
-    /** It has all that it should have. */
+    /** The node holds all its key ranges. */
     public static final String UP = "up";
-    /** It has yet to receive key ranges. */
+    /** The node has yet to receive some key ranges. */
     public static final String RECEIVING = "receiving";
-    /** It does not take part yet, or does not know yet whether it holds all that it should. */
+    /** The node is not taking part yet, or does not yet know whether it holds all its key ranges. */
     public static final String STARTING = "starting";
 
-    /** Of a node that tells no accounts, clock, move, peers, requests, storage, sickness, quotas, or stale or old files. */
+    /** A status with only the basic figures and the voting status. All other components are null. */
     public NodeStatus(
             String state,
             String version,
@@ -90,7 +91,7 @@ public record NodeStatus(
                 null);
     }
 
-    /** Whether its disk, and not its memory, limits its records. */
+    /** Whether the node's records are limited by its disk rather than by its memory. */
     public boolean hasRecordsOnDisk() {
         return storage != null && "disk".equals(storage.engine());
     }

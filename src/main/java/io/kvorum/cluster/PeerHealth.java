@@ -4,26 +4,33 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether one peer is worth a call now, from the outcomes of the calls made. One failure makes it down, so that a dead
- * peer costs one timeout and not one for each request; while it is down, a single call is let through each time the
- * backoff has passed, and its success brings the peer back. Long before a timeout, a silent peer is {@linkplain #isSuspected
- * suspected}. Not thread-safe, but for {@link #reachable}; times are nanoseconds of the monotonic clock.
+ * The failure detector for one peer, which decides from the outcomes of calls whether to send the next one.
+ *
+ * <p>A single failure marks the peer <em>down</em>, so that a dead peer costs one timeout rather than one per request.
+ * While the peer is down, one call is let through as a <em>probe</em> after each backoff delay, and a success marks the
+ * peer up again. A peer that stops responding becomes {@linkplain #isSuspected suspected} long before any call times
+ * out.
+ *
+ * <p>Not thread-safe, except for {@link #reachable}. Times are nanoseconds of the monotonic clock.
  */
 public final class PeerHealth {
-    /** A healthy peer may be silent for a shorter time, in a pause of its collector for example. */
+    /**
+     * The minimum time without a response before a peer is suspected. A healthy peer may pause for less, for garbage
+     * collection for example.
+     */
     private static final long MIN_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** A silence of so many round trips is suspicious. */
+    /** A peer is suspected after this many round-trip times without a response. */
     private static final int ROUND_TRIPS = 4;
     /** Each call moves the smoothed round-trip time by an eighth of its difference, as in TCP. */
     private static final int SMOOTHING = 8;
 
     private final Backoff backoff;
-    /** Written by the owner, read by scrapes of the metrics too. */
+    /** Written by the owner, and also read by metrics scrapes. */
     private volatile boolean down;
 
     private boolean probing;
 
-    /** While down: when the next probe may go, or, while one is out, when it counts as lost. */
+    /** While the peer is down: when the next probe may be sent or, if a probe is in flight, when it counts as lost. */
     private long nextProbeNanos;
 
     private int failedProbes;
@@ -32,17 +39,17 @@ public final class PeerHealth {
     private long lastContactNanos;
 
     private int awaitedCalls;
-    /** While calls are awaited: since when none has been answered. */
+    /** While calls are pending: since when the peer has not responded to any call. */
     private long silentSinceNanos;
 
     private long roundTripNanos;
 
-    /** @param backoff how long to leave a peer alone after each failed probe; its maximum is a lost probe's timeout */
+    /** @param backoff the delay after each failed probe. Its maximum is also the timeout for a lost probe */
     public PeerHealth(Backoff backoff) {
         this.backoff = backoff;
     }
 
-    /** The peer answered, be it with a refusal: it is there. */
+    /** Records a response. Even a refusal proves that the peer is up. */
     public void succeeded(long nowNanos) {
         presumeUp();
         everContacted = true;
@@ -50,30 +57,33 @@ public final class PeerHealth {
         silentSinceNanos = nowNanos;
     }
 
-    /** A call has left that a healthy peer answers soon. {@link #callEnded} must follow. */
+    /** Records the start of a call to which a healthy peer responds quickly. {@link #callEnded} must follow. */
     public void callBegan(long nowNanos) {
         if (awaitedCalls++ == 0) {
             silentSinceNanos = nowNanos;
         }
     }
 
-    /** Such a call has been answered, or has failed. */
+    /** Records that a call announced with {@link #callBegan} has succeeded or failed. */
     public void callEnded() {
         awaitedCalls--;
     }
 
-    /** The peer answered a call that waited for no other node, after this time. */
+    /** Records the round-trip time of a call that the peer served without waiting for another node. */
     public void measured(long nanos) {
         roundTripNanos += (nanos - roundTripNanos) / SMOOTHING;
     }
 
-    /** Whether calls wait for the peer, and it has answered nothing for much longer than is usual. Any answer ends the suspicion. */
+    /**
+     * Whether calls are pending and the peer has not responded for much longer than usual. Any response ends the
+     * suspicion.
+     */
     public boolean isSuspected(long nowNanos) {
         return awaitedCalls > 0
                 && nowNanos - silentSinceNanos > Math.max(MIN_SILENCE_NANOS, ROUND_TRIPS * roundTripNanos);
     }
 
-    /** Forgets the failures so far: another node has reached the peer. */
+    /** Marks the peer up and clears its failures, for example because another node has reached it. */
     public void presumeUp() {
         down = false;
         probing = false;
@@ -81,7 +91,7 @@ public final class PeerHealth {
         consecutiveFailures = 0;
     }
 
-    /** A call to the peer found nobody or timed out. */
+    /** Records that a call could not reach the peer, or timed out. */
     public void failed(long nowNanos) {
         consecutiveFailures++;
         if (down && !probing) {
@@ -95,8 +105,8 @@ public final class PeerHealth {
     }
 
     /**
-     * Whether a call may go to the peer now. While the peer is down, true means that this call is the probe: no other is
-     * let through until its outcome was reported, or it has been out for the longest backoff.
+     * Whether a call may be sent to the peer now. While the peer is down, true makes this call the probe. No other call
+     * is then allowed until the probe's outcome is reported, or the maximum backoff has passed.
      */
     public boolean allowsCall(long nowNanos) {
         if (!down) {
@@ -115,7 +125,7 @@ public final class PeerHealth {
         return !down;
     }
 
-    /** When the peer last answered, on the monotonic clock; empty when it never did. */
+    /** When the peer last responded, on the monotonic clock; empty if it never has. */
     public OptionalLong lastContactNanos() {
         return everContacted ? OptionalLong.of(lastContactNanos) : OptionalLong.empty();
     }

@@ -3,14 +3,14 @@ package io.kvorum.cluster;
 import io.kvorum.version.Level;
 
 /**
- * What a node that starts found at an address where it looked for others.
+ * What a starting node found when it probed a seed address.
  *
- * @param node id of the node that answered, null when none did
- * @param incarnation of that node's data, null when it did not tell
- * @param topology the one in force there, null but for {@link State#MEMBER}
- * @param speaks the highest level that a {@link State#NEW} node says it speaks; else the first level
- * @param n replicas of a key, where a {@link State#MEMBER} lets newcomers take its value; else 0
- * @param detail in words, for whoever wonders what this node waits for
+ * @param node the id of the node that responded, or null if none did
+ * @param incarnation that node's incarnation, or null if it reported none
+ * @param topology that node's member list; null except for {@link State#MEMBER}
+ * @param speaks the highest level that a {@link State#NEW} node speaks; otherwise the first level
+ * @param n the replication factor that a {@link State#MEMBER} offers for new nodes to adopt; otherwise 0
+ * @param detail the result in words, to tell an operator what the starting node is waiting for
  */
 public record ProbeResult(
         String address,
@@ -21,7 +21,7 @@ public record ProbeResult(
         int speaks,
         int n,
         String detail) {
-    /** Of a node that tells no N. */
+    /** A result from a node that reported no N. */
     public ProbeResult(
             String address,
             State state,
@@ -33,22 +33,25 @@ public record ProbeResult(
         this(address, state, node, incarnation, topology, speaks, 0, detail);
     }
 
-    /** Of a node whose level does not matter. */
+    /** A result from a node whose level does not matter. */
     public ProbeResult(String address, State state, String node, String incarnation, Topology topology, String detail) {
         this(address, state, node, incarnation, topology, Level.RELEASED.number(), detail);
     }
 
-    /** Who is there. */
+    /** What kind of process is at the address. */
     public enum State {
         /** No node listens at the address. */
         NOBODY,
         /** Connecting timed out: the machine is off, cut off or overloaded. */
         UNREACHABLE,
-        /** A process accepted the connection, but did not answer in time, refused this node, or was not understood. */
+        /** A process accepted the connection, but did not respond in time, refused this node, or was not understood. */
         UNKNOWN,
         /** A node of another cluster. */
         FOREIGN,
-        /** A node that does not know yet what it belongs to, or is founding a smaller cluster that this one has to join. */
+        /**
+         * A node that does not yet know which cluster it belongs to, or that is founding a smaller cluster which this
+         * node has to join.
+         */
         STARTING,
         /** A node that belongs to no cluster yet. */
         NEW,
@@ -60,7 +63,7 @@ public record ProbeResult(
         return unanswered(address, State.NOBODY, detail);
     }
 
-    /** No node has said who it is. */
+    /** The result of a probe in which no node identified itself. */
     public static ProbeResult unanswered(String address, State state, String detail) {
         return new ProbeResult(address, state, null, null, null, detail);
     }

@@ -3,20 +3,20 @@ package io.kvorum.cluster;
 import java.util.List;
 
 /**
- * The requests of clients that a node has answered over HTTP since its start.
+ * Statistics of the client requests that a node has served over HTTP since it started.
  *
  * @param read GET and HEAD of one key
  * @param write PUT, DELETE and PATCH of one key
- * @param batch each counts once, whatever it holds
- * @param batchRead the items of batches that read; null from a node before 0.6.0
- * @param batchWrite those that write; null likewise
+ * @param batch batches, each counted once regardless of its size
+ * @param batchRead the reads inside batches; null from a node before 0.6.0
+ * @param batchWrite the writes inside batches; null from a node before 0.6.0
  */
 public record ServedRequests(Counts read, Counts write, Counts batch, Counts batchRead, Counts batchWrite) {
     /**
-     * The requests of one kind.
+     * The counts and the latency histogram of one kind of request.
      *
-     * @param failed those of them with a status of 500 or above
-     * @param buckets cumulative and ascending; a request that took longer than the last bound is in none
+     * @param failed the requests with a status of 500 or above
+     * @param buckets cumulative and ascending; a request that took longer than the last bound is in no bucket
      */
     public record Counts(long count, long failed, List<Bucket> buckets) {
         public Counts {
@@ -24,6 +24,6 @@ public record ServedRequests(Counts read, Counts write, Counts batch, Counts bat
         }
     }
 
-    /** How many requests took at most so many seconds. */
+    /** A histogram bucket: how many requests took at most this many seconds. */
     public record Bucket(double seconds, long count) {}
 }

@@ -10,7 +10,10 @@ public enum Sickness {
     MEMORY_FULL("is rejecting writes because its memory is full. Give it more memory or delete keys"),
     DISK_SLOW("has a very slow disk. Check the device, and look for other processes that are using it");
 
-    /** Is on every response while callers should prefer another node. Its value can also be {@code starting} or {@code stopping}. */
+    /**
+     * The header on every response while clients should prefer another node. Its value can also be {@code starting} or
+     * {@code stopping}.
+     */
     public static final String HEADER = "X-Kvorum-Sick";
 
     private final String wireName = name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -25,7 +28,7 @@ public enum Sickness {
         return wireName;
     }
 
-    /** Returns null for null, and for a name that this version does not know. */
+    /** The sickness with this wire name. Returns null for null, and for a name that this version does not know. */
     public static Sickness named(String wireName) {
         for (Sickness sickness : values()) {
             if (sickness.wireName.equals(wireName)) {
@@ -35,7 +38,7 @@ public enum Sickness {
         return null;
     }
 
-    /** As {@link #describe(String)}, for a response from the node itself. */
+    /** Like {@link #describe(String)}, but for a response from the sick node itself. */
     public String describe() {
         return "The node " + description + ".";
     }
@@ -45,7 +48,7 @@ public enum Sickness {
         return "Node " + node + " " + description + ".";
     }
 
-    /** Whether the node acknowledges no new values as a replica. */
+    /** Whether the node, as a replica, cannot acknowledge new values. */
     public boolean blocksWrites() {
         return this == DISK_HUNG || this == DISK_FULL || this == MEMORY_FULL;
     }

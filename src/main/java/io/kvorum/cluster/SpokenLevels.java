@@ -4,25 +4,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node tells of levels with every call: {@code build=2,speaks=2,requires=2,uses=1}. Levels are numbers here, for a
- * node may know more of them than this one.
+ * The levels that a node reports in every call: {@code build=2,speaks=2,requires=2,uses=1}. They are plain numbers
+ * here, because the other node may know levels that this build does not. {@link Levels} explains how they rise.
  *
- * @param build the highest level that its build knows
- * @param speaks the highest that it is ready for: that of its build, or less where its setting holds it back
- * @param requires it takes no node into the cluster that speaks less
- * @param uses it writes and sends the forms of this level
+ * @param build the highest level that the node's build knows
+ * @param speaks the highest level that the node is ready for: that of its build, or less if a setting limits it
+ * @param requires the node admits no new member that speaks less than this level
+ * @param uses the level whose formats the node writes and sends
  */
 public record SpokenLevels(int build, int speaks, int requires, int uses) {
     private static final Pattern TEXT =
             Pattern.compile("build=(\\d{1,6}),speaks=(\\d{1,6}),requires=(\\d{1,6}),uses=(\\d{1,6})(,.*)?");
 
-    /** What a node means that says nothing: the first released build knows no levels. */
+    /** The levels of a node that reports none, as the first released build does. */
     static final SpokenLevels SILENCE = new SpokenLevels(1, 1, 1, 1);
 
     /**
-     * Reads what another node told. Later builds may add to it.
+     * Parses another node's report, ignoring fields that later builds append.
      *
-     * @param textOrNull null when it told nothing
+     * @param textOrNull null if the node sent no report
      */
     public static SpokenLevels parse(String textOrNull) {
         Matcher told = TEXT.matcher(textOrNull == null ? "" : textOrNull);
@@ -36,10 +36,10 @@ public record SpokenLevels(int build, int speaks, int requires, int uses) {
     }
 
     /**
-     * What to do about a node that speaks too little to be among the others, as a sentence.
+     * The error message for a node whose level is too low for the cluster, including what to do about it.
      *
-     * @param least what it would have to speak
-     * @param version one that does
+     * @param least the level that the node would have to speak
+     * @param version a version of Kvorum that speaks that level
      */
     public String tooLittle(String node, int least, String version) {
         return "This cluster requires protocol level " + least + ", but " + node

@@ -4,19 +4,19 @@ import io.kvorum.quorum.QuorumSpec;
 import java.util.List;
 
 /**
- * What a node knows of itself and its cluster when it starts.
+ * What a node knows about itself and its cluster when it starts.
  *
  * @param topology the member list to start with
- * @param settled the last one for which this node held all its key ranges
- * @param quorum N, W and R until a move changes them: those of the configuration, or fitted to the N of the cluster
- * @param incarnations the life of its data, this start included, and what it knows of the others'
- * @param levels the levels that it speaks and uses, and what it heard of the others'
+ * @param settled the last member list for which this node held all its key ranges
+ * @param quorum N, W and R until a move changes them: the configured ones, adapted to the cluster's N if necessary
+ * @param incarnations the node's incarnations, including this start, and those that it knows of other nodes
+ * @param levels the levels that the node speaks and uses, and those that other nodes have reported
  * @param foundingLevel see {@link BootstrapDecision.Start}
- * @param voter what it is as a voter; null when it is a new one
+ * @param voter the node's state as a voter; null if it is a new voter
  * @param lostRecords whether recovery had to leave records out
- * @param alwaysAlone whether these data never heard of another node, which might have what they lost
- * @param forgotStarts whether there are records, but no memory of the starts that wrote them
- * @param notices what an operator should know
+ * @param alwaysAlone whether the data directory has never known another node, which might have any lost data
+ * @param forgotStarts whether the node has records but no history of the starts that wrote them
+ * @param notices messages for the operator
  */
 public record StartingState(
         Topology topology,

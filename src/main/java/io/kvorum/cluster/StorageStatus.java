@@ -1,11 +1,11 @@
 package io.kvorum.cluster;
 
 /**
- * Where a node keeps its records.
+ * A node's report of where it keeps its records.
  *
- * @param engine its {@code storage.engine}
- * @param reserveBytes free disk space below which it refuses writes
- * @param tableBytes size of its table; 0 without one
- * @param recordBytes uncompressed length of the records in that table
+ * @param engine the node's {@code storage.engine}
+ * @param reserveBytes the free disk space below which the node refuses writes
+ * @param tableBytes the size of the node's table; 0 without one
+ * @param recordBytes the uncompressed length of the records in that table
  */
 public record StorageStatus(String engine, long reserveBytes, long tableBytes, long recordBytes) {}

@@ -17,23 +17,30 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The member list of a cluster with an epoch that only grows. Two topologies merge to one that knows all that either
- * knows, in any order and any number of times, so gossip needs no leader. Ids that left are remembered for ever.
+ * The member list of a cluster, which nodes spread by gossip. Its <em>epoch</em> grows with every change. Merging two
+ * topologies keeps everything that either knows, in any order and any number of times, so gossip needs no leader. The
+ * ids of nodes that have left are remembered forever.
  *
- * <p>A node that comes in by a move is <em>joining</em> until the switch: it has an address here, but is no member. Such nodes stand in
- * a list of their own, so that the members' entries tell only of nodes that were replicas.
+ * <p>A node that enters by a move is <em>joining</em> until the switch: it has an address here, but is not a member.
+ * Joining nodes are kept in a separate list, so that the members' entries describe only nodes that have been replicas.
  *
- * <p>Two nodes that each remove the other at the same time leave a topology without members behind; whoever reads it
- * must be ready for that. Immutable; callable from any thread.
+ * <p>Callers must be prepared for a topology without members, which results if two nodes remove each other at the same
+ * time. Immutable; callable from any thread.
  */
 public final class Topology {
-    /** Every node computes a ring of all members: a list without bound would take memory without bound. */
+    /**
+     * The maximum cluster size. Every node builds a ring of all members, so an unbounded list would take unbounded
+     * memory.
+     */
     public static final int MAX_MEMBERS = 1024;
 
-    /** What a reader that takes numbers for doubles still tells apart; nobody changes a list so often. */
+    /**
+     * The maximum epoch, chosen so that a reader that parses numbers as doubles loses no precision. No real cluster
+     * changes that often.
+     */
     static final long MAX_EPOCH = (1L << 53) - 1;
 
-    /** What a new node knows that belongs to no cluster yet: nobody, at epoch 0. */
+    /** The topology of a new node that belongs to no cluster yet: no members, at epoch 0. */
     public static final Topology NONE = new Topology(0, TopologyContent.of(new TreeMap<>()));
 
     private final long epoch;
@@ -96,14 +103,14 @@ public final class Topology {
     /**
      * A topology from its parts, as read from disk or the wire.
      *
-     * @throws IllegalArgumentException when an id stands twice, there are more than {@link #MAX_MEMBERS}, or the epoch is
-     *     out of range or before that of a change
+     * @throws IllegalArgumentException if an id appears twice, there are more than {@link #MAX_MEMBERS} members, or the
+     *     epoch is out of range or earlier than that of an entry
      */
     static Topology of(long epoch, Collection<MemberEntry> entries) {
         return of(epoch, entries, List.of(), ElectedLayout.NONE, 0);
     }
 
-    /** The same with what moves have added. */
+    /** A topology from its parts, including those that moves add. */
     static Topology of(
             long epoch,
             Collection<MemberEntry> entries,
@@ -137,7 +144,7 @@ public final class Topology {
         return byId;
     }
 
-    /** Grows with every change; at least 1, but for {@link #NONE}. */
+    /** The version of the member list, which grows with every change. It is at least 1, except in {@link #NONE}. */
     public long epoch() {
         return epoch;
     }
@@ -152,12 +159,12 @@ public final class Topology {
         return members.stream().map(Member::id).toList();
     }
 
-    /** The members, as a ring is made of them. */
+    /** The members and their zones, as the input for building a ring. */
     public RingMembers ringMembers() {
         return ringOf(memberIds());
     }
 
-    /** These nodes with the zones that the present layout gives them, be they members or not. */
+    /** The given nodes, members or not, with the zones that the current layout assigns to them. */
     public RingMembers ringOf(Collection<String> ids) {
         Map<String, String> zones = new TreeMap<>(layout().zones());
         if (!zones.isEmpty()) {
@@ -168,7 +175,7 @@ public final class Topology {
         return new RingMembers(List.copyOf(ids), zones);
     }
 
-    /** The zones that these nodes name themselves, by id; without those that name none. */
+    /** The zones that the given nodes declare themselves, by id. Nodes that declare none are omitted. */
     public Map<String, String> namedZones(Collection<String> ids) {
         Map<String, String> zones = new TreeMap<>();
         ids.stream().filter(id -> namedZone(id) != null).forEach(id -> zones.put(id, namedZone(id)));
@@ -193,12 +200,12 @@ public final class Topology {
         return hasApplied(id) && content.applicants().get(id).isMember();
     }
 
-    /** Whether the node is joining, or was let go before it became a member. */
+    /** Whether the node is joining, or was removed before it became a member. */
     public boolean hasApplied(String id) {
         return content.applicants().containsKey(id);
     }
 
-    /** All nodes that talk with each other: the members, and then those that are joining. */
+    /** All nodes that communicate with each other: the members, followed by the joining nodes. */
     public List<Member> nodes() {
         return Stream.concat(members.stream(), joining.stream()).toList();
     }
@@ -208,7 +215,7 @@ public final class Topology {
         return nodes().stream().map(Member::id).toList();
     }
 
-    /** Whether this is the only member, and nobody is joining. */
+    /** Whether this node is the only member, and no node is joining. */
     public boolean hasOnly(String id) {
         return joining.isEmpty() && members.size() == 1 && isMember(id);
     }
@@ -218,27 +225,30 @@ public final class Topology {
         return isMember(id) || isJoining(id);
     }
 
-    /** Whether the node is a replica of the present layout or of the next. */
+    /** Whether the node is a replica in the current layout or in the next. */
     public boolean isReplica(String id) {
         return isMember(id) || layout().leadsTo(id);
     }
 
-    /** The node at its last known address, whatever its status; empty for an id that nobody has heard of. */
+    /** The node at its last known address, whatever its status; empty for an unknown id. */
     public Optional<Member> lastKnown(String id) {
         return Optional.ofNullable(content.entryOf(id)).map(MemberEntry::member);
     }
 
-    /** The epoch at which a member last came, went or changed its address. */
+    /** The epoch at which a member last joined, left or changed its address. */
     public long lastChange() {
         return entries.values().stream().mapToLong(MemberEntry::changedAt).max().orElse(0);
     }
 
-    /** All members are known to have received what the changes up to this epoch gave them; 0 when nothing is known. */
+    /**
+     * The latest epoch at which all members are known to have <em>settled</em>, that is, to have received the key
+     * ranges that the changes up to then gave them; 0 if none is known.
+     */
     public long settledAt() {
         return content.settledAt();
     }
 
-    /** Whether the last switch let the node go, after the others had copied its keys, and it has not been back since. */
+    /** Whether the node left at the last switch, after the others had copied its keys, and has not come back since. */
     public boolean hasLeftByMove(String id) {
         Move last = layout().last();
         return last != null
@@ -247,27 +257,30 @@ public final class Topology {
                 && entries.get(id).changedAt() == last.epoch();
     }
 
-    /** Whether the node has left, and some member is not known to have received what it held. */
+    /** Whether the node has left, and some member may still have to receive its keys. */
     public boolean mayStillHandOver(String id) {
         return knows(id) && !isMember(id) && entries.get(id).changedAt() > settledAt();
     }
 
-    /** The topology that knows that all members have settled at this epoch. */
+    /** This topology with the fact that all members have settled at the given epoch. */
     public Topology withSettledAt(long settled) {
         return settled <= settledAt() ? this : after(epoch, content.withSettledAt(settled));
     }
 
-    /** The topology that goes by an elected layout; this one when it knows that or a later one. */
+    /**
+     * This topology with the elected layout applied. Returns this instance if it already has that layout or a later
+     * one.
+     */
     public Topology adopt(ElectedLayout elected) {
         TopologyContent adopted = content.adopt(elected);
         return adopted.equals(content) ? this : after(epoch, adopted);
     }
 
     /**
-     * This member list as it was at the last switch, for a node that had copied its keys for that. Of later changes it has those
-     * that give nobody other keys.
+     * This member list as it was at the last switch, for a node that had copied its keys for that switch. Later changes
+     * are included only if they reassign no keys.
      *
-     * @param before the last member list that the node had settled
+     * @param before the last member list for which the node had settled
      */
     public Topology asOfSwitch(String node, Topology before) {
         return new Topology(layout().last().epoch(), content.asOfSwitch(before.content.entryOf(node)));
@@ -277,12 +290,12 @@ public final class Topology {
         return content;
     }
 
-    /** All that is known, departed ids included, sorted by id. */
+    /** The entries of all current and former members, sorted by id. */
     public List<MemberEntry> entries() {
         return List.copyOf(entries.values());
     }
 
-    /** The member with this id, empty when there is none or it left. */
+    /** The member with this id; empty if there is none, or if it has left. */
     public Optional<Member> find(String id) {
         return Optional.ofNullable(entries.get(id))
                 .filter(MemberEntry::isMember)
@@ -296,17 +309,17 @@ public final class Topology {
     }
 
     /**
-     * The topology with one more member; this one when it is a member already. An id that left may come back, at any
-     * address.
+     * This topology with one more member, or this instance if the node is already a member. An id that has left may
+     * come back at any address.
      *
-     * @throws KvorumException MEMBER_CONFLICT when the id is a member under another address, or the address belongs to
-     *     another member (two ids at one address would let one copy count as two), or the cluster is full
+     * @throws KvorumException MEMBER_CONFLICT if the id is a member at another address, the address belongs to another
+     *     member (two ids at one address would let one copy count as two), or the cluster is full
      */
     public Topology join(Member newcomer) {
         return join(newcomer, null);
     }
 
-    /** The same for a node that has told its zone, if it has one. */
+    /** Like {@link #join(Member)}, for a node that may have declared a zone. */
     public Topology join(Member newcomer, String zoneOrNull) {
         if (members.contains(newcomer)) {
             return this;
@@ -317,7 +330,7 @@ public final class Topology {
                 joining.stream()
                         .filter(other -> !other.id().equals(newcomer.id()))
                         .toList());
-        // Between two switches an id keeps its zone: receiving nodes compare the rings from before and after.
+        // An id keeps its zone between switches, because receiving nodes compare the rings before and after a change.
         String zone = Stream.of(
                         ringOf(List.of(newcomer.id())).zones().get(newcomer.id()), zoneOrNull, namedZone(newcomer.id()))
                 .filter(Objects::nonNull)
@@ -327,7 +340,7 @@ public final class Topology {
     }
 
     /**
-     * The topology with one more node that is joining; this one when that is joining already, or a member.
+     * This topology with one more joining node, or this instance if the node is already joining or a member.
      *
      * @throws KvorumException MEMBER_CONFLICT as {@link #join} does
      */
@@ -359,9 +372,10 @@ public final class Topology {
     }
 
     /**
-     * The topology without this member, or without this joining node.
+     * This topology after the given member or joining node has left.
      *
-     * @throws KvorumException UNKNOWN_MEMBER when there is none, MEMBER_CONFLICT when it is the last or epochs have run out
+     * @throws KvorumException UNKNOWN_MEMBER if there is no such node, MEMBER_CONFLICT if it is the last member or
+     *     epochs have run out
      */
     public Topology leave(String id) {
         if (isJoining(id)) {
@@ -380,17 +394,17 @@ public final class Topology {
         return changed(leaving, Status.LEFT, entries.get(id).zone(MemberEntry.FIRST_ZONE));
     }
 
-    /** The same as {@link #move(Collection)} for one member. */
+    /** Changes the address of one member; see {@link #move(Collection)}. */
     public Topology move(Member moved) {
         return move(List.of(moved));
     }
 
     /**
-     * The topology with members at other addresses, all in one step, for they may have changed places; this one when they are
-     * there already. Another member may still be listed at such an address: each node says its own, and two cannot both be
-     * right.
+     * This topology with the members at new addresses, or this instance if nothing changes. This is unrelated to a
+     * {@link Move}. All addresses change in one step, because members may have swapped them. Another member may still
+     * be listed at one of the new addresses: each node reports its own address, so the other entry must be stale.
      *
-     * @throws KvorumException UNKNOWN_MEMBER when one of the ids is no member's, MEMBER_CONFLICT when epochs have run out
+     * @throws KvorumException UNKNOWN_MEMBER if an id is not a member's, MEMBER_CONFLICT if epochs have run out
      */
     public Topology move(Collection<Member> moved) {
         TopologyContent changed = content;
@@ -406,10 +420,10 @@ public final class Topology {
     }
 
     /**
-     * The topology with other attributes of a member; this one when it has them already.
+     * This topology with a member's attributes replaced, or this instance if they are unchanged.
      *
      * @param attributes at least one
-     * @throws KvorumException UNKNOWN_MEMBER when the id is no member's, MEMBER_CONFLICT when epochs have run out
+     * @throws KvorumException UNKNOWN_MEMBER if the id is not a member's, MEMBER_CONFLICT if epochs have run out
      */
     public Topology describe(String id, Map<String, String> attributes) {
         if (!isNode(id)) {
@@ -425,7 +439,7 @@ public final class Topology {
         return new KvorumException(FailureCode.UNKNOWN_MEMBER, "No member has the id " + id, Map.of("id", id));
     }
 
-    /** What is said of a node beside its address, see {@link MemberEntry}; empty when nothing is. */
+    /** The attributes in a node's {@link MemberEntry}; empty if it has none, or is unknown. */
     public SortedMap<String, String> attributesOf(String id) {
         MemberEntry entry = content.entryOf(id);
         return entry == null ? Collections.emptySortedMap() : entry.attributes();
@@ -444,12 +458,15 @@ public final class Topology {
                 .toList();
     }
 
-    /** The same list as if this id had never belonged to it; may be without members. */
+    /** This topology as if the id had never belonged to it. The result may have no members. */
     public Topology without(String id) {
         return new Topology(epoch, content.without(id));
     }
 
-    /** The zone is noted only where the ring uses zones: before that, members may be of a build that reads no attributes. */
+    /**
+     * This topology with a new entry for the node. The zone is recorded only if the ring uses zones, because until then
+     * some members may run a build that cannot read attributes.
+     */
     private Topology changed(Member member, Status status, String zoneOrNull) {
         MemberEntry entry = new MemberEntry(member, status, epoch + 1);
         boolean placed = zoneOrNull != null && !layout().zones().isEmpty();
@@ -459,7 +476,10 @@ public final class Topology {
                         placed ? entry.described(epoch + 1, Map.of(MemberEntry.FIRST_ZONE, zoneOrNull)) : entry));
     }
 
-    /** What every node will take in: see {@link #of}. */
+    /**
+     * The topology at the next epoch. It is checked against the limits of {@link #of}, so that every other node will
+     * accept it.
+     */
     private static Topology after(long epoch, TopologyContent content) {
         Topology next = new Topology(Math.max(epoch + 1, content.minEpoch()), content);
         if (next.members.size() + next.joining.size() > MAX_MEMBERS || next.epoch > MAX_EPOCH) {
@@ -473,12 +493,13 @@ public final class Topology {
     }
 
     /**
-     * The topology that knows all that either knows. By id the later change wins; of two in the same epoch, leaving
-     * wins over joining, then the greater address. The epoch grows past both when the outcome is news to the side with
-     * the higher one, so one epoch never comes to mean two member lists on one node.
+     * Merges two member lists, keeping everything that either knows. For each id, the later change wins. Within one
+     * epoch, leaving wins over joining, and then the greater address wins. If the result is new to the side with the
+     * higher epoch, it gets an epoch above both, so that an epoch never stands for two different member lists on one
+     * node.
      *
-     * @return this or the other when the outcome equals it
-     * @throws KvorumException MEMBER_CONFLICT when together they have too many members, or epochs have run out
+     * @return the merged list, which is one of the two operands if it equals that operand
+     * @throws KvorumException MEMBER_CONFLICT if the lists together have too many members, or epochs have run out
      */
     public Topology merge(Topology other) {
         TopologyContent joined = content.merge(other.content);
@@ -493,26 +514,29 @@ public final class Topology {
         return after(Math.max(epoch, other.epoch), joined);
     }
 
-    /** Whether this is the digest of a member list whose layout is later than that of this one. */
+    /** Whether the given digest belongs to a member list with a later layout than this one's. */
     public boolean isBehind(String otherDigest) {
         int dash = otherDigest.indexOf('-');
         return dash >= 0 && WholeNumber.parse(otherDigest.substring(dash + 1)) > layout().version();
     }
 
-    /** Sixteen hex digits over the content without the epoch, and the version of the layout if it has one; equal for equal member lists. */
+    /**
+     * A digest that is equal for equal member lists: sixteen hex digits over the content without the epoch, followed by
+     * the layout's version if there is one.
+     */
     public String digest() {
         return digest;
     }
 
-    /** One line of JSON without its newline, closed by a checksum. */
+    /** Encodes the topology as one line of JSON that ends with a checksum, without a newline. */
     public byte[] toJson() {
         return TopologyCodec.encode(this);
     }
 
     /**
-     * Reads what {@link #toJson} wrote.
+     * Parses the output of {@link #toJson}.
      *
-     * @throws MalformedRecordException when the checksum fails or the content is not a topology
+     * @throws MalformedRecordException if the checksum fails or the content is not a topology
      */
     public static Topology fromJson(byte[] line) throws MalformedRecordException {
         return TopologyCodec.decode(line);

@@ -18,16 +18,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A topology as one line of JSON, the same in {@code cluster.json} and on the wire:
- *
+ * The encoding of a topology as one line of JSON, which is the same in {@code cluster.json} and on the wire:
  * <pre>{"epoch":3,"members":[{"id":"node1","address":"localhost:8080","status":"member","changedAt":1}],
  * "checksum":"1c291ca3"}</pre>
  *
- * <p>Where a member has attributes, {@code "describedAt":4} follows, and then they do, as texts and sorted by name. Without any, line and
- * digest are those of the first level.
+ * <p>The entry of a member with attributes continues with {@code "describedAt":4}, and then with the attributes as
+ * strings, sorted by name. If no member has attributes, the line and the digest are the same as at the first level.
  *
- * <p>From level 5 on, {@code "joining"} with entries of the same form, {@code "layout"} (see {@link LayoutCodec}) and {@code "settledAt"}
- * follow the members, unless all three say nothing.
+ * <p>From level 5 on, the members are followed by {@code "joining"} (entries of the same form), {@code "layout"} (see
+ * {@link LayoutCodec}) and {@code "settledAt"}, unless all three are empty.
  */
 final class TopologyCodec {
     private TopologyCodec() {}
@@ -114,7 +113,7 @@ final class TopologyCodec {
         return new MemberEntry(member, status, changedAt, describedAt, attributes);
     }
 
-    /** XXH3 over the entries, one a line, in the order given. */
+    /** The XXH3 hash of the content, rendered as text with one entry per line in id order. */
     static String digest(TopologyContent said) {
         StringBuilder content = new StringBuilder();
         append(content, said.entries().values());
@@ -128,7 +127,7 @@ final class TopologyCodec {
 
     private static void append(StringBuilder content, Collection<MemberEntry> entries) {
         for (MemberEntry entry : entries) {
-            // None of these texts holds spaces or line ends.
+            // The separators are unambiguous, because none of these strings contains a space or a newline.
             content.append(entry.id())
                     .append(' ')
                     .append(entry.member().address())

@@ -7,10 +7,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * All that a {@link Topology} says, apart from its epoch, and how two of them merge.
+ * The content of a {@link Topology} apart from its epoch, and the rules for merging it.
  *
- * @param entries of the nodes that are or were members, by id
- * @param applicants of the nodes that are joining, or were let go as such. One is dropped once its node has a later entry
+ * @param entries the current and former members, by id
+ * @param applicants the nodes that are joining, or were removed while joining. An applicant is dropped once its node
+ *     has a later member entry
  * @param settledAt see {@link Topology#settledAt}
  */
 record TopologyContent(
@@ -30,17 +31,17 @@ record TopologyContent(
         return entryOrNull != null && (entryOrNull.isMember() || entryOrNull.changedAt() >= applicant.changedAt());
     }
 
-    /** Of a cluster that has never moved. */
+    /** The content for a cluster that has never had a move. */
     static TopologyContent of(SortedMap<String, MemberEntry> entries) {
         return new TopologyContent(entries, new TreeMap<>(), ElectedLayout.NONE, 0);
     }
 
-    /** The latest that is known of the node; null when nothing is. */
+    /** The node's latest entry, as an applicant or as a member; null if it has none. */
     MemberEntry entryOf(String id) {
         return applicants.containsKey(id) ? applicants.get(id) : entries.get(id);
     }
 
-    /** A later change must come after those that a move makes. */
+    /** The minimum epoch of any further change, which must not precede the changes that a move makes. */
     long minEpoch() {
         return Math.max(settledAt, layout.isMoving() ? layout.next().epoch() : 0);
     }
@@ -53,7 +54,7 @@ record TopologyContent(
         return new TopologyContent(entries, with(applicants, applicant), layout, settledAt);
     }
 
-    /** The same with this in place of {@link #entryOf} its node. */
+    /** This content with the given entry in place of the one that {@link #entryOf} returns for its node. */
     TopologyContent replacing(MemberEntry entry) {
         return applicants.containsKey(entry.id()) ? withApplicant(entry) : withEntry(entry);
     }
@@ -76,7 +77,10 @@ record TopologyContent(
         return changed;
     }
 
-    /** Takes the later layout. If that has switched since, its nodes come and go, at the same epoch on every node that does this. */
+    /**
+     * Adopts the later of the two layouts. If that layout has had a new switch, the move's nodes join and leave at the
+     * move's epoch, so every node that adopts it makes the same change.
+     */
     TopologyContent adopt(ElectedLayout elected) {
         ElectedLayout later = layout.or(elected);
         Move move = later.last();
@@ -87,22 +91,28 @@ record TopologyContent(
         for (Member newcomer : move.joining()) {
             changed.merge(newcomer.id(), promoted(newcomer, move), MemberEntry::or);
         }
-        // The end of the move that was under way here may have been missed.
-        // Then its leavers have gone, one way or another.
+        // This node may have missed the end of the move that it knew to be in progress. If so, that move's leavers have
+        // left too, one way or another.
         Stream.concat(Stream.of(move), Stream.ofNullable(layout.next())).forEach(cause -> cause.leaving().stream()
                 .filter(id -> !move.members().contains(id))
                 .forEach(id -> changed.computeIfPresent(id, (leaver, entry) -> gone(entry, cause))));
         return new TopologyContent(changed, applicants, later, Math.max(settledAt, move.epoch()));
     }
 
-    /** At the move's epoch, also if the leaver has changed its address at a later one: that would look as if it had come back. */
+    /**
+     * The leaver's entry as having left at the move's epoch. That holds even if the leaver changed its address at a
+     * later epoch, which would otherwise look as if it had come back.
+     */
     private static MemberEntry gone(MemberEntry leaver, Move move) {
         return leaver.isMember()
                 ? new MemberEntry(leaver.member(), Status.LEFT, move.epoch(), leaver.describedAt(), leaver.attributes())
                 : leaver.as(Status.LEFT, move.epoch());
     }
 
-    /** A newcomer that was let go while the switch was elected has been a replica for a moment, so it counts as one that left. */
+    /**
+     * The member entry of a node that the move brings in. If the node was removed while the switch was being elected,
+     * it has been a replica for a moment, so it counts as a member that left.
+     */
     private MemberEntry promoted(Member newcomer, Move move) {
         MemberEntry applicant = applicants.get(newcomer.id());
         return applicant == null || (!applicant.isMember() && applicant.changedAt() < move.epoch())
@@ -113,7 +123,7 @@ record TopologyContent(
     /**
      * See {@link Topology#asOfSwitch}.
      *
-     * @param own what the node knew of itself before the switch
+     * @param own the node's own entry from before the switch
      */
     TopologyContent asOfSwitch(MemberEntry own) {
         Move move = layout.last();
@@ -128,7 +138,7 @@ record TopologyContent(
                 then.put(entry.id(), entry);
             }
         }
-        // By its own entry a node finds out whether it has left and come back since.
+        // From its own entry, a node finds out whether it has left and come back since.
         then.put(own.id(), own.as(Status.MEMBER, move.epoch()));
         return new TopologyContent(then, new TreeMap<>(), layout, move.epoch());
     }
@@ -150,7 +160,7 @@ record TopologyContent(
         return joined;
     }
 
-    /** Whether it says more than a build before moves can read. */
+    /** Whether the content includes anything that builds without moves cannot read. */
     boolean tellsOfMoves() {
         return !applicants.isEmpty() || layout.version() > 0 || settledAt > 0;
     }

@@ -5,14 +5,15 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * A node with one data directory. A node that lost data takes another mark, and is another voter from then on.
+ * The identity under which a node takes part in Paxos: its id, plus a mark of its data directory. A node that has lost
+ * data, and thus perhaps promises, takes a new mark and is a different voter from then on.
  *
  * @param mark sixteen random hex digits
  */
 public record Voter(String id, String mark) {
     private static final Pattern MARK = Pattern.compile("[0-9a-f]{16}");
 
-    /** @throws IllegalArgumentException when the id or the mark is not of its form */
+    /** @throws IllegalArgumentException if the id or the mark is malformed */
     public Voter {
         Member.requireId(id);
         requireMark(mark);
@@ -29,9 +30,9 @@ public record Voter(String id, String mark) {
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is anything else
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static Voter parse(String text) {
         int at = text.indexOf('@');

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who votes in rounds. The ring of their ids gives each key its replicas.
+ * The nodes that act as acceptors in Paxos rounds. A key's acceptors are its replicas on the ring of these nodes.
  *
  * @param voters sorted by id
- * @param zones of the voters, by id; empty where the ring uses none
- * @param nextVoters during a move, the members of the next layout, who vote too. The switch makes them the voters
+ * @param zones the voters' zones, by id; empty if the ring uses none
+ * @param nextVoters during a move, the members of the next layout, which vote in rounds too. The switch makes them the
+ *     voters
  */
 public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLayout layout, List<Voter> nextVoters) {
-    /** @throws IllegalArgumentException without voters, with more than a cluster has members, or when they are not sorted */
+    /** @throws IllegalArgumentException if there are no voters, more than a cluster may have, or they are not sorted */
     public VoterList {
         voters = List.copyOf(voters);
         nextVoters = List.copyOf(nextVoters);
@@ -30,22 +31,22 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
         }
     }
 
-    /** Of a cluster that has never moved. */
+    /** The list of a cluster that has never had a move. */
     public VoterList(List<Voter> voters) {
         this(voters, Map.of(), ElectedLayout.NONE, List.of());
     }
 
-    /** More than half of so many. */
+    /** The smallest number that is more than half of {@code count}. */
     public static int majorityOf(int count) {
         return count / 2 + 1;
     }
 
-    /** How many of these voters decide on the next list. */
+    /** How many of these voters it takes to elect the next list. */
     public int majority() {
         return majorityOf(voters.size());
     }
 
-    /** Sorted. */
+    /** The voters' node ids, sorted. */
     public List<String> ids() {
         return idsOf(voters);
     }
@@ -66,19 +67,24 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
                 .orElse(null);
     }
 
-    /** The voters, as a ring is made of them. */
+    /** The voters and their zones, as the input for building a ring. */
     public RingMembers ringMembers() {
         return new RingMembers(ids(), zones);
     }
 
-    /** What gives the keys to these voters: the configured placement, with the N of the layout once a move has set one. */
+    /**
+     * The placement that assigns keys to these voters: the configured one, with the layout's N once a move has set it.
+     */
     public Placement placement(Placement configured) {
         return layout.quorum() == null
                 ? configured
                 : new Placement(layout.quorum().n(), configured.vnodes());
     }
 
-    /** Whether this list switches to the layout for which the very same voters have copied their keys under the other one. */
+    /**
+     * Whether this list completes the move of the previous list, with exactly the voters that copied their keys for
+     * that move.
+     */
     public boolean isSwitchFrom(VoterList before) {
         return before.layout.isMoving()
                 && before.layout.next().equals(layout.last())
@@ -91,9 +97,9 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
     }
 
     /**
-     * Reads what {@link #toString} wrote.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException when the text is anything else
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static VoterList parse(String text) {
         if (!text.contains(";")) {

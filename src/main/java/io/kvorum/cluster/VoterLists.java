@@ -7,19 +7,22 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Voter lists that follow each other. Number 1 was founded: it is a cluster's first, or was confirmed. Each other one was elected by
- * the voters of the one before. The last is in force.
+ * A cluster's numbered sequence of voter lists, of which the last is in force. List 1 was <em>founded</em> without an
+ * election, either as the cluster's first list or because an operator confirmed the members. Every later list was
+ * elected by the voters of its predecessor.
  *
- * @param confirmations how often the members had been confirmed when number 1 was founded; lists with more replace these
- * @param origin a mark that tells this founding from all others
- * @param settled the last list of which every voter is known to have received its keys, or 0. Nobody needs those before it
- * @param lists from number {@link #first} on
+ * @param confirmations how often the members had been confirmed when list 1 was founded. A sequence with a higher count
+ *     replaces this one
+ * @param origin a random mark that distinguishes this founding from all others
+ * @param settled the number of the last list whose voters are all known to have received their keys, or 0. Earlier
+ *     lists are no longer needed
+ * @param lists the lists from number {@link #first} on
  */
 public record VoterLists(long confirmations, String origin, long settled, List<VoterList> lists) {
-    /** Before the first list. */
+    /** The empty sequence, before the first list is founded. */
     public static final VoterLists NONE = new VoterLists(0, "0".repeat(16), 0, List.of());
 
-    /** @throws IllegalArgumentException when a number or the origin is not of its form */
+    /** @throws IllegalArgumentException if a number is out of range, or the origin is malformed */
     public VoterLists {
         lists = List.copyOf(lists);
         Voter.requireMark(origin);
@@ -29,7 +32,7 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
         }
     }
 
-    /** A list that follows no other. */
+    /** A new sequence that begins with the given list. */
     public static VoterLists founded(long confirmations, VoterList list, Entropy entropy) {
         return new VoterLists(confirmations, Voter.freshMark(entropy), 0, List.of(list));
     }
@@ -48,7 +51,7 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
         return first() + lists.size() - 1;
     }
 
-    /** The list of a number from {@link #first} to {@link #last}. */
+    /** The list with this number, which must be between {@link #first} and {@link #last}. */
     public VoterList get(long number) {
         return lists.get((int) (number - first()));
     }
@@ -62,12 +65,17 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
         return !isEmpty() && settled == last();
     }
 
-    /** What people call the list in force: {@code 0.3} is the third of a cluster that nobody ever confirmed. */
+    /**
+     * The name of the list in force, for operators. For example, {@code 0.3} is the third list of a cluster whose
+     * members were never confirmed.
+     */
     public String name() {
         return confirmations + "." + last();
     }
 
-    /** Tells the list of this number from every other one; null when it is not kept. */
+    /**
+     * An id that distinguishes the list with this number from every other voter list; null if that list is not kept.
+     */
     public String id(long number) {
         return number < first() || number > last()
                 ? null
@@ -75,7 +83,7 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
                         + Long.toHexString(KeyHash.hash(get(number).toString()));
     }
 
-    /** The same with an elected list. */
+    /** This sequence with a newly elected list appended. */
     public VoterLists followedBy(VoterList next) {
         return new VoterLists(
                 confirmations,
@@ -84,12 +92,12 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
                 Stream.concat(lists.stream(), Stream.of(next)).toList());
     }
 
-    /** The same once every voter in force has received its keys. */
+    /** This sequence after every voter in force has received its keys. The earlier lists are dropped. */
     public VoterLists asSettled() {
         return new VoterLists(confirmations, origin, last(), List.of(inForce()));
     }
 
-    /** Whether both come from one founding, and agree where they overlap. */
+    /** Whether both sequences come from the same founding, and agree where they overlap. */
     public boolean isInLineWith(VoterLists other) {
         return !isEmpty()
                 && !other.isEmpty()
@@ -99,14 +107,14 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
                         .allMatch(number -> get(number).equals(other.get(number)));
     }
 
-    /** Whether both have the same list in force. */
+    /** Whether both sequences have the same list in force. */
     public boolean endsLike(VoterLists other) {
         return last() == other.last() && isInLineWith(other);
     }
 
     /**
-     * Whether the later lists tell a former voter that nobody needs its reserved keys any more: a list without it is settled, and it has
-     * not begun to receive keys by one that follows.
+     * Whether the later sequence shows a former voter that its reserved keys are no longer needed. That is the case
+     * once a list without the node is settled, unless the node has begun to receive keys for a list after that one.
      */
     public boolean releases(String node, VoterLists later) {
         return isInLineWith(later)
@@ -122,12 +130,15 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
                 .anyMatch(number -> get(number).ids().contains(node));
     }
 
-    /** Whether they were founded apart, and neither replaces the other. */
+    /** Whether the sequences were founded independently, and neither replaces the other. */
     public boolean isRivalOf(VoterLists other) {
         return !isEmpty() && !other.isEmpty() && confirmations == other.confirmations && !isInLineWith(other);
     }
 
-    /** What a node goes by that has these lists and hears of the others. A rival changes nothing. */
+    /**
+     * The sequence that a node adopts if it has this one and learns of the other. A {@linkplain #isRivalOf rival}
+     * changes nothing.
+     */
     public VoterLists merge(VoterLists other) {
         if (!isInLineWith(other)) {
             return isEmpty() || other.confirmations > confirmations ? other : this;

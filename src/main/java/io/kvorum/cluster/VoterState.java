@@ -3,10 +3,10 @@ package io.kvorum.cluster;
 import io.kvorum.ring.Placement;
 
 /**
- * All that a node remembers as a voter.
+ * Everything that a node must remember as a voter.
  *
- * @param placement by which the lists give keys to voters
- * @param acceptorState for the list that is to follow the one in force
+ * @param placement the placement by which the voter lists assign keys to voters
+ * @param acceptorState the node's state in the election of the list that will follow the one in force
  */
 public record VoterState(Placement placement, VotingRights rights, AcceptorState acceptorState) {
     public Voter voter() {
@@ -17,7 +17,10 @@ public record VoterState(Placement placement, VotingRights rights, AcceptorState
         return rights.lists();
     }
 
-    /** The same with other rights. A pledge binds one voter in one election. */
+    /**
+     * This state with other rights. The acceptor state is reset if the voter or the list in force changes, because it
+     * binds only one voter in one election.
+     */
     public VoterState with(VotingRights next) {
         boolean binds = next.voter().equals(voter()) && next.lists().endsLike(lists());
         return new VoterState(placement, next, binds ? acceptorState : AcceptorState.NONE);

@@ -9,12 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * On which keys one node has a vote, by each voter list that it keeps. A replica keeps its vote on a key from one list to the next.
- * Any other replica has to receive the key first, unless it has copied its keys in a move.
+ * The keys on which a node may vote in Paxos rounds, for each voter list that it keeps. A node that remains a replica
+ * of a key keeps its vote from one list to the next. A new replica must first receive the key, unless it has already
+ * copied its keys in a move.
  *
- * <p>A node votes only by the list in force. Its vote by an earlier one says that others may receive the key from it.
+ * <p>A node votes only under the list in force. Having had a vote under an earlier list makes the node a valid source
+ * from which new replicas may receive the key.
  *
- * @param lacking by the number of a list, the keys that the node has yet to receive; no entry where there are none
+ * @param lacking the keys that the node has yet to receive, by list number. A list with no such keys has no entry
  */
 public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> lacking) {
     public VotingRights {
@@ -23,22 +25,25 @@ public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> l
         lacking = Collections.unmodifiableSortedMap(some);
     }
 
-    /** A new voter, whom none of the lists names. */
+    /** The rights of a new voter, which none of the lists names. */
     public static VotingRights fresh(String node, VoterLists lists, Entropy entropy) {
         return new VotingRights(new Voter(node, Voter.freshMark(entropy)), lists, Map.of());
     }
 
-    /** The keys that the node has yet to receive by the list of this number. */
+    /** The keys that the node has yet to receive for the list with this number. */
     public KeyRanges lacks(long number) {
         return lacking.getOrDefault(number, KeyRanges.NONE);
     }
 
-    /** The keys on which the node has or had a vote by the list of this number. */
+    /** The keys on which the node has or had a vote under the list with this number. */
     public KeyRanges votes(long number, Placement placement) {
         return lists.get(number).rangesOf(voter, placement).minus(lacks(number));
     }
 
-    /** Whether the node is a voter of the list of this number among these, and has received all its keys. */
+    /**
+     * Whether the node is a voter in the numbered list of the given sequence, and has received all its keys for that
+     * list.
+     */
     public boolean isWhole(VoterLists among, long number) {
         return among.get(number).has(voter)
                 && lists.isInLineWith(among)
@@ -46,7 +51,7 @@ public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> l
                 && lacks(number).isEmpty();
     }
 
-    /** The same after the node has heard of other lists. */
+    /** These rights after the node has learned of another node's voter lists. */
     public VotingRights learn(VoterLists heard, Placement placement, Entropy entropy) {
         VoterLists merged = lists.merge(heard);
         if (merged.equals(lists)) {
@@ -54,7 +59,8 @@ public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> l
         }
         long settled = merged.settled();
         if (settled > 0 && merged.get(settled).has(voter) && !isWhole(merged, settled)) {
-            // This voter once said that it had more, so these files are an old copy.
+            // The list could settle only after this voter reported all its keys received, so these files are an old
+            // copy.
             return fresh(voter.id(), merged, entropy);
         }
         long known = lists.isInLineWith(merged) ? lists.last() : 0;
@@ -70,7 +76,7 @@ public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> l
         return hasCopied ? KeyRanges.NONE : all.get(number).rangesOf(voter, placement);
     }
 
-    /** The same after the node has received these keys by the list of this number. */
+    /** These rights after the node has received the keys for the list with this number. */
     public VotingRights received(long number, KeyRanges keys, Placement placement) {
         return having(number, keys).withVotesKept(placement);
     }
