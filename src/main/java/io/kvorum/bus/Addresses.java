@@ -2,21 +2,23 @@ package io.kvorum.bus;
 
 import java.util.Locale;
 
-/** The event bus addresses of one node; several nodes may share a Vert.x. */
+/** The event bus addresses of one node. They include its id, because several nodes may share a Vert.x instance. */
 public final class Addresses {
     private final String prefix;
 
-    /** @param nodeId the node's id */
     public Addresses(String nodeId) {
         this.prefix = "kvorum." + nodeId + ".";
     }
 
-    /** A part of the node, for {@link NodeBus}: records only. */
+    /** The internal address of a part of the node, for {@link NodeBus}. It takes only {@link BusMessage} records. */
     String part(NodeBus.Part part) {
         return prefix + part.name().toLowerCase(Locale.ROOT);
     }
 
-    /** JSON for everybody: {@code operation} is {@code batch}, or what {@link io.kvorum.request.Operation#wireName} says. */
+    /**
+     * The public address of an operation, which takes JSON. The operation is {@code batch} or a
+     * {@link io.kvorum.request.Operation#wireName}.
+     */
     public String kv(String operation) {
         return prefix + "kv." + operation;
     }

@@ -5,25 +5,26 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 
 /**
- * Questions between the parts of one node. What comes back is either the answer itself or a {@link KvorumException}, which
- * arrives as such on the other side. In production the local event bus ({@link VertxBus}).
+ * Request-response messaging between the parts of one node. A request yields either its response or a
+ * {@link KvorumException}, which reaches the sender unchanged. The production implementation is {@link VertxBus}, on
+ * the local event bus.
  */
 public interface Bus {
     /**
-     * Asks a part of this node.
+     * Sends a request to a part of this node.
      *
-     * @param timeoutMillis at least 1; the answer's own deadline should be earlier
-     * @return fails with {@link KvorumException}: {@code NOT_READY} when nobody listens, {@code OUTCOME_UNKNOWN} when no
-     *     answer came in time
+     * @param timeoutMillis at least 1; the request's own deadline should be earlier
+     * @return the response, or a {@link KvorumException}: {@code NOT_READY} if the address has no handler, and
+     *     {@code OUTCOME_UNKNOWN} if no response came in time
      */
     <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis);
 
-    /** Answers the questions that arrive at an address with what the handler's Future yields. */
+    /** Registers the handler for an address. The result of the handler's future becomes the response. */
     Registration serve(String address, Function<BusMessage<?>, Future<?>> handler);
 
-    /** Somebody who answers. */
+    /** A handler's registration at an address. */
     interface Registration {
-        /** Questions find nobody there any more. */
+        /** Removes the handler, so that further requests to its address fail. */
         Future<Void> unregister();
     }
 }

@@ -1,21 +1,20 @@
 package io.kvorum.bus;
 
 /**
- * One message inside a node. It also says whom it concerns: one key, several keys, or the node. Only {@link NodeBus} makes an
- * address of that.
+ * A request from one part of a node to another. Its subtype states its scope: one key, several keys, or the node. Only
+ * {@link NodeBus} turns that scope into an address.
  *
- * @param <A> the answer, which is complete and never changes: another thread may read it
+ * @param <A> the response, which must be complete and never change, because another thread may read it
  */
 public sealed interface BusMessage<A> {
-    /** Concerns one key. */
+    /** A request about one key. */
     non-sealed interface AboutKey<A> extends BusMessage<A> {
-        /** The key. */
         String key();
     }
 
-    /** Concerns several keys. The answer speaks of each of them, in their order. */
+    /** A request about several keys. The response covers each of them, in request order. */
     non-sealed interface AboutKeys<A> extends BusMessage<A> {}
 
-    /** Concerns the node as a whole. */
+    /** A request about the node as a whole. */
     non-sealed interface AboutNode<A> extends BusMessage<A> {}
 }

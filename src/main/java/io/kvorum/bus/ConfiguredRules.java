@@ -3,7 +3,7 @@ package io.kvorum.bus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.request.RequestRules;
 
-/** The rules of clients' requests with the limits that a node is configured with. */
+/** Builds the {@link RequestRules} for client requests from the limits in a node's configuration. */
 public final class ConfiguredRules {
     private ConfiguredRules() {}
 

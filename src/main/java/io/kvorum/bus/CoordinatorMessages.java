@@ -41,7 +41,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** What the coordinator verticle is asked, and what it answers. */
+/** The requests that the coordinator verticle handles, and their responses. */
 public final class CoordinatorMessages {
     private CoordinatorMessages() {}
 
@@ -62,16 +62,16 @@ public final class CoordinatorMessages {
     }
 
     /**
-     * A linearizable read that another node hands to this one.
+     * A linearizable read that another node has forwarded to this one.
      *
      * @param deadlineNanos on this node's monotonic clock
      */
     public record ForwardedRead(String key, long deadlineNanos) implements AboutKey<ReadAnswer> {}
 
-    /** A read repair that a departed node hands to this one; answered when W replicas hold what a read finds. */
+    /** A read repair that a departed node delegates to this one. Completes when W replicas hold what a read finds. */
     public record RepairKey(String key) implements AboutKey<Void> {}
 
-    /** Another node's steps of rounds, on which this one is to vote. */
+    /** Paxos steps from another node's proposer, on which this node votes as an acceptor. */
     public record CastVotes(List<Step> steps) implements AboutKeys<List<Vote>> {}
 
     /**
@@ -84,39 +84,53 @@ public final class CoordinatorMessages {
     /** The lender's question whether a round of the key still runs here in a borrowed turn. */
     public record UsesTurn(String key) implements AboutNode<Boolean> {}
 
-    /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
+    /** Purges tombstones, or asks whether they may be purged. {@link PurgeRequest} describes the response. */
     public record Purge(PurgeRequest request) implements AboutKeys<List<Boolean>> {}
 
-    /** The same for reserved keys: answered as {@link ReservedPurgeRequest} says. */
+    /**
+     * Purges reserved keys, or asks whether they may be purged. {@link ReservedPurgeRequest} describes the response.
+     */
     public record PurgeReserved(ReservedPurgeRequest request) implements AboutKeys<List<Boolean>> {}
 
-    /** A client's question for a page of the cluster's keys. */
+    /** A client's request for a page of the cluster's keys. */
     public record ListKeys(ListRequest request) implements AboutNode<ListAnswer> {}
 
     /**
-     * Another node's question for the keys that this one holds.
+     * Another node's request for the keys that this node holds.
      *
      * @param deadlineNanos on this node's monotonic clock
      */
     public record ListHeld(KeysRequest request, long deadlineNanos) implements AboutKeys<HeldKeys> {}
 
-    /** As {@link StorageMessages.ScanBuckets}, unless this node is still receiving those keys. */
+    /**
+     * Another node's request for {@link StorageMessages.ScanBuckets}, which is passed on unless this node is still
+     * receiving those keys.
+     */
     public record GetBucketDigests(BucketDigests.Request request) implements AboutNode<BucketDigests> {}
 
-    /** Begin a stream of events; answered with the follower's number. Whoever got one must say {@link Unfollow} in the end. */
+    /**
+     * Opens a watch, and returns the follower's number. A caller that gets a number must eventually send
+     * {@link Unfollow}.
+     */
     public record Follow(WatchRequest request) implements AboutNode<Long> {}
 
-    /** A follower's next events, of bounded size: answered as soon as there are any, within 5 seconds. One question at a time. */
+    /**
+     * Pulls a follower's next events, up to a size limit. Completes as soon as there are any, and within 5 seconds. A
+     * follower may have only one such request pending.
+     */
     public record NextEvents(long follower) implements AboutNode<WatchEvents> {}
 
-    /** End a stream, if it has not ended. A waiting {@link NextEvents} is answered as the last one. */
+    /** Closes a watch, unless it has already ended. A pending {@link NextEvents} completes as the last one. */
     public record Unfollow(long follower) implements AboutNode<Void> {}
 
-    /** Before a stop: give all followers a fresh id to resume with. Answered when they can pull it, after a second at the latest. */
+    /**
+     * Gives all followers a fresh id to resume from, before the node stops. Completes when they can pull that id, and
+     * within a second.
+     */
     public record MarkNow() implements AboutNode<Void> {}
 
     /**
-     * Another node's question to this one's journal, for the watches that it serves.
+     * A request to this node's journal from another node that serves watches.
      *
      * @param deadlineNanos on this node's monotonic clock
      */
@@ -124,59 +138,72 @@ public final class CoordinatorMessages {
             implements AboutKeys<JournalMessages.Reply> {}
 
     /**
-     * Take a node in; answered once every reachable member was told.
+     * Admits a node to the cluster. Completes once every reachable member has been told.
      *
-     * @param applicant what the node says of itself; null when an operator asks, or an earlier build. It is a member at once then
+     * @param applicant what the node reports about itself. Null if an operator or an earlier build asks, in which case
+     *     the node becomes a member at once
      */
     public record Join(Member member, Applicant applicant) implements AboutNode<ClusterView> {
-        /** Of an operator. */
+        /** An operator's request to add a member. */
         public Join(Member member) {
             this(member, null);
         }
     }
 
-    /** Change the layout by a move, or only tell what that would do; see {@link Moves#set}. */
+    /** Changes the layout by a move, or in a dry run only reports the plan; see {@link Moves#set}. */
     public record SetLayout(LayoutRequest request, boolean dryRun) implements AboutNode<MovePlan> {}
 
-    /** See {@link Moves#cancel}. Fails with MEMBER_CONFLICT when the switch comes first. */
+    /** Cancels the move; see {@link Moves#cancel}. Fails with MEMBER_CONFLICT if the switch happens first. */
     public record CancelMove() implements AboutNode<ClusterView> {}
 
-    /** Let a member or a joining node go; answered once every reachable member was told. */
+    /** Removes a member or a joining node. Completes once every reachable member has been told. */
     public record Leave(String id) implements AboutNode<ClusterView> {}
 
-    /** Make the members the voters without an election; answered when that is on this node's disk. */
+    /** Makes the members the voters without an election. Completes when the new list is on this node's disk. */
     public record Confirm() implements AboutNode<ClusterView> {}
 
-    /** What another node tells of its voter lists; answered with the same of this one, or null while it cannot take part. */
+    /**
+     * Another node's report of its voter lists. The response is this node's report, or null while this node cannot take
+     * part.
+     */
     public record HearVoter(Report report) implements AboutNode<Report> {}
 
-    /** A step in the election of the next voter list; answered with null while this node cannot take part. */
+    /** A Paxos step in the election of the next voter list. The response is null while this node cannot take part. */
     public record Elect(ElectionRequest request) implements AboutNode<ElectionReply> {}
 
-    /** A new replica's question for reserved keys; answered with null when those of this node do not count. */
+    /**
+     * A new replica's request for a page of reserved keys. The response is null if this node does not count as a
+     * source.
+     */
     public record GiveReserved(Pull pull) implements AboutNode<TransferPage> {}
 
-    /** A client's question for what the replicas of a key hold. All members are asked, and nothing is changed. */
+    /** A client's request for what each replica holds of a key. It queries all members and changes nothing. */
     public record Explain(String key) implements AboutNode<Explanation> {}
 
-    /** Another node's question how far this one has purged. */
+    /** Another node's request for how far this node has purged. */
     public record GetPurgeStatus() implements AboutNode<PurgeStatus> {}
 
-    /** A question of a node on old files: what this one has received of a key so far, or null. */
+    /**
+     * A request from a node that is checking old files. The response is what this node has received of the key so far,
+     * or null.
+     */
     public record GetReceived(String key) implements AboutNode<Record> {}
 
-    /** Another node's question for the hints that this one keeps of a key: their timestamps, by the replica that each is for. */
+    /**
+     * Another node's request for the hints that this node keeps for a key. The response maps each target replica to its
+     * hint's timestamp.
+     */
     public record GetHints(String key) implements AboutNode<Map<String, HybridTimestamp>> {}
 
-    /** Ask for the cluster as this node sees it. */
+    /** Requests this node's view of the cluster. */
     public record GetCluster() implements AboutNode<ClusterView> {}
 
     /**
      * The cluster as this node sees it.
      *
-     * @param joining the nodes that are no members yet
-     * @param layout the one in force, and the next one during a move
-     * @param move null when the layout is as it should be: nobody is joining, and no change is wanted or under way
+     * @param joining the nodes that are not members yet
+     * @param layout the layout in force and, during a move, the next one
+     * @param move null if no node is joining, and no change is requested or in progress
      */
     public record ClusterView(
             String cluster,
@@ -189,7 +216,7 @@ public final class CoordinatorMessages {
             return layout.ring();
         }
 
-        /** Replicas of each key. */
+        /** The replication factor. */
         public int n() {
             return layout.spec().n();
         }
@@ -198,34 +225,34 @@ public final class CoordinatorMessages {
     /**
      * One member as this node sees it.
      *
-     * @param self whether it is the node that answers
-     * @param reachable whether the last call to it succeeded; always true for self
-     * @param lastContact when it last answered, null when never
+     * @param self whether the member is this node
+     * @param reachable whether the last call to the member succeeded; always true for this node
+     * @param lastContact when the member last responded, or null if it never has
      */
     public record MemberView(Member member, boolean self, boolean reachable, Instant lastContact) {}
 
-    /** Merge a topology that another node sent; answered with the one in force. */
+    /** Merges a topology that another node gossiped. The response is the topology in force afterwards. */
     public record Learn(Topology topology) implements AboutNode<Topology> {}
 
     /**
-     * What an internal request told of lives; answered when what is new is on disk.
+     * Records the incarnations stated in an internal request. Completes when anything new is on disk.
      *
-     * @param incarnation of the sender's data
-     * @param knows what the sender knows of this node's, null when nothing
+     * @param incarnation the sender's incarnation
+     * @param knows the incarnation that the sender knows of this node, or null if it knows none
      */
     public record Hear(String node, String incarnation, String knows) implements AboutNode<Void> {}
 
     /**
-     * What another node said of levels; answered at once, for it changes no answer.
+     * Records the levels that another node reported. Completes at once, because they do not affect any response.
      *
-     * @param levels null when it said nothing
-     * @param topology digest of the member list that it goes by
+     * @param levels null if the node reported none
+     * @param topology the digest of that node's member list
      */
     public record HearLevels(String node, String levels, String topology) implements AboutNode<Void> {}
 
     /**
-     * Said by every internal request: make sure that this node knows at least this topology before it answers, fetching
-     * it from the sender's address if need be.
+     * Ensures that this node knows at least the sender's topology before it serves an internal request, fetching that
+     * topology from the sender's address if necessary. Every internal request states these fields.
      */
     public record CatchUp(long epoch, String digest, String senderAddress) implements AboutNode<Void> {}
 }

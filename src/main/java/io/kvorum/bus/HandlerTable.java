@@ -5,34 +5,34 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Who answers which kind of question: one handler each. Filled and used by one thread. */
+/** A dispatch table with one handler for each type of message. It is filled and used by one thread. */
 public final class HandlerTable {
     private final String owner;
     private final Map<Class<?>, Function<?, ?>> handlers = new HashMap<>();
 
-    /** @param owner the part of the node that answers, for messages */
+    /** @param owner the name of the part of the node that handles the messages, for error messages */
     public HandlerTable(String owner) {
         this.owner = owner;
     }
 
-    /** Has the handler answer all questions of a kind. */
+    /** Registers the handler for a type of message. */
     public <A, Q extends BusMessage<A>> HandlerTable on(Class<Q> kind, Function<Q, Future<A>> handler) {
         handlers.put(kind, handler);
         return this;
     }
 
-    /** Whether there is a handler for the question. */
+    /** Whether there is a handler for the message. */
     public boolean knows(BusMessage<?> message) {
         return handlers.containsKey(message.getClass());
     }
 
     /**
-     * Has the question answered.
+     * Passes the message to its handler.
      *
-     * @throws IllegalArgumentException when there is no handler for it
+     * @throws IllegalArgumentException if there is no handler for the message
      */
     public <A> Future<A> answer(BusMessage<A> message) {
-        @SuppressWarnings("unchecked") // as on() has checked it for this class
+        @SuppressWarnings("unchecked") // on() has checked the types for this class
         Function<BusMessage<A>, Future<A>> handler =
                 (Function<BusMessage<A>, Future<A>>) handlers.get(message.getClass());
         if (handler == null) {

@@ -3,7 +3,10 @@ package io.kvorum.bus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 
-/** Hands immutable messages over as they are; they never leave the process. */
+/**
+ * An event bus codec that passes messages by reference. That is safe because they are immutable and never leave the
+ * process.
+ */
 final class IdentityCodec implements MessageCodec<Object, Object> {
     static final String NAME = "kvorum-identity";
 

@@ -21,11 +21,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/** Reads the objects of Vert.x. */
+/** Converts JSON bytes to a Vert.x {@link JsonObject}, and a {@code JsonObject} to the fields of a request. */
 public final class JsonObjects {
     private JsonObjects() {}
 
-    /** A number that a {@code double} would round is a {@code BigDecimal}: it may be somebody's money. */
+    /**
+     * A parser that yields a {@code BigDecimal} for any number that a {@code double} would round, since it may be an
+     * amount of money.
+     */
     private static final class ExactNumbers extends JsonParserDelegate {
         private final BiPredicate<BigDecimal, BigDecimal> isSame;
 
@@ -51,22 +54,24 @@ public final class JsonObjects {
     }
 
     /**
-     * Any object, with texts of any length and exact numbers: JsonObject's own way refuses texts of more than 20 million characters,
-     * and rounds.
+     * Parses a JSON object with strings of any length and exact numbers. JsonObject's own parser rounds numbers, and
+     * rejects strings of more than 20 million characters.
      *
-     * @param what for the message, as in "The answer is not valid UTF-8"
-     * @throws RuntimeException when it is none
+     * @param what names the input in error messages, as in "The answer is not valid UTF-8"
+     * @throws RuntimeException if the body is not a JSON object
      */
     public static JsonObject read(String what, byte[] body) {
         return read(what, body, (near, said) -> near.compareTo(said) == 0);
     }
 
-    /** As {@link #read(String, byte[])}, for an object that is written as JSON again: 19.90 does not become 19.9. */
+    /**
+     * Like {@link #read(String, byte[])}, for an object that will be written as JSON again: 19.90 does not become 19.9.
+     */
     public static JsonObject readWithScale(String what, byte[] body) {
         return read(what, body, BigDecimal::equals);
     }
 
-    @SuppressWarnings("unchecked") // its keys are names of members
+    @SuppressWarnings("unchecked") // the keys of a JSON object are strings
     private static JsonObject read(String what, byte[] body, BiPredicate<BigDecimal, BigDecimal> isSame) {
         try {
             JsonParser json = new ExactNumbers(JsonShape.parser(what, body), isSame);
@@ -77,10 +82,10 @@ public final class JsonObjects {
     }
 
     /**
-     * What the object of a client says of a key. Its value may be all that a JsonObject can hold: text, bytes, or any other JSON, which
-     * is read as if it had come over HTTP.
+     * Reads the fields of a client's request about a key. The value may be anything that a JsonObject can hold: text,
+     * bytes, or any other JSON, which is read as if it had arrived over HTTP.
      *
-     * @throws KvorumException INVALID_REQUEST when it is not of this shape
+     * @throws KvorumException INVALID_REQUEST if the object does not have the given shape
      */
     public static JsonFields fields(JsonObject object, JsonShape shape) {
         Map<String, Object> members = object.getMap();

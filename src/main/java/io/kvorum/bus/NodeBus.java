@@ -6,33 +6,40 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A {@link Bus} to the parts of one node, where several nodes may listen. Nobody else makes an address of what a question
- * concerns, so a question about one key may one day go elsewhere than one about the node. Callable from where the bus is.
+ * A router that sends each message over a {@link Bus} to the right part of one node. Several nodes may share the bus.
+ * No other class maps messages to addresses, so requests about one key can be routed differently from requests about
+ * the node. Callable from any thread that may call the bus.
  */
 public final class NodeBus {
-    /** The number of the loop that has the store. Front loops count from 1. */
+    /** The number of the event loop that owns the store. Front loops are numbered from 1. */
     public static final int HOME_LOOP = 0;
 
     private final Bus bus;
     private final String nodeId;
     private final Map<Part, String> addresses = new EnumMap<>(Part.class);
 
-    /** Who answers in a node. */
+    /** The parts of a node that handle messages. */
     public enum Part {
-        /** Clients' reads and writes, each of one key: some of {@link CoordinatorMessages}. */
+        /** Clients' reads and writes: the {@link CoordinatorMessages} that are about one key. */
         REQUESTS,
-        /** Matters of the node and its cluster: the others of {@link CoordinatorMessages}, and what front loops ask. */
+        /**
+         * The other {@link CoordinatorMessages}, which concern the node and its cluster, and the requests of front
+         * loops.
+         */
         COORDINATOR,
-        /** What this node holds: {@link StorageMessages}. */
+        /** This node's local storage: {@link StorageMessages}. */
         STORAGE
     }
 
-    /** @param nodeId the node's id */
+    /** A router for which the home loop handles {@link Part#REQUESTS}. */
     public NodeBus(Bus bus, String nodeId) {
         this(bus, nodeId, HOME_LOOP);
     }
 
-    /** @param loop whose coordinator answers {@link Part#REQUESTS}: {@link #HOME_LOOP}, or the number of a front loop */
+    /**
+     * @param loop the loop whose coordinator handles {@link Part#REQUESTS}: {@link #HOME_LOOP}, or the number of a
+     *     front loop
+     */
     public NodeBus(Bus bus, String nodeId, int loop) {
         this.bus = bus;
         this.nodeId = nodeId;
@@ -42,13 +49,13 @@ public final class NodeBus {
         }
     }
 
-    /** The same bus, on which the home loop answers {@link Part#REQUESTS}. */
+    /** A router on the same bus that sends {@link Part#REQUESTS} to the home loop. */
     public NodeBus toHomeLoop() {
         return new NodeBus(bus, nodeId);
     }
 
     /**
-     * Asks the part of the node that can answer.
+     * Sends a request to the part of the node that handles it.
      *
      * @see Bus#ask
      */
@@ -64,7 +71,7 @@ public final class NodeBus {
     }
 
     /**
-     * Has the handler answer all questions to a part of the node.
+     * Registers the handler for all requests to a part of the node.
      *
      * @see Bus#serve
      */

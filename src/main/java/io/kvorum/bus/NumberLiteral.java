@@ -1,8 +1,9 @@
 package io.kvorum.bus;
 
 /**
- * A JSON number whose exponent no {@code BigDecimal} can hold, kept as its text. Jackson writes a kind of {@code Number} that it does not
- * know by {@link #toString}. The nearest {@code double} would be written as 0.0, or as the string "Infinity".
+ * A JSON number whose exponent is too large for a {@code BigDecimal}, kept as its text. Jackson writes an unknown
+ * subclass of {@code Number} with {@link #toString}, so the text is preserved. The nearest {@code double} would be
+ * written as 0.0, or as the string "Infinity".
  */
 final class NumberLiteral extends Number {
     private static final long serialVersionUID = 1L;

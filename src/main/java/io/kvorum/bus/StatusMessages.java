@@ -8,23 +8,23 @@ import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
 import java.util.List;
 
-/** How the nodes of a cluster are. The coordinator is asked. */
+/** The status requests that the coordinator verticle handles, and their responses. */
 public final class StatusMessages {
     private StatusMessages() {}
 
-    /** How is this node? */
+    /** Requests the status of this node. */
     public record GetStatus() implements AboutNode<NodeStatus> {}
 
-    /** How is each member? All are asked at once. */
+    /** Requests the status of every member. The members are queried in parallel. */
     public record GetClusterStatus() implements AboutNode<ClusterStatus> {}
 
     /**
-     * How the cluster is.
+     * The status of the cluster.
      *
-     * @param view as the asked node sees it
-     * @param joining the nodes that are no members yet
-     * @param move null when the layout is as it should be
-     * @param warnings about quotas, reloads and zones
+     * @param view the cluster as the responding node sees it
+     * @param joining the nodes that are not members yet
+     * @param move null if no change of the layout is pending
+     * @param warnings warnings about quotas, reloads and zones
      */
     public record ClusterStatus(
             ClusterView view,
@@ -36,34 +36,37 @@ public final class StatusMessages {
             List<String> warnings) {}
 
     /**
-     * Which further failures requests with the default quorums can stand.
+     * Which further failures the cluster can tolerate, for requests with the default quorums.
      *
-     * @param read holds for lists too, which need R replicas of every key
-     * @param conditional null when no member takes part in conditional writes
+     * @param read also applies to lists, which need R replicas of every key
+     * @param conditional null if no member takes part in conditional writes
      */
     public record Tolerates(FaultTolerance read, FaultTolerance write, FaultTolerance conditional) {}
 
-    /** The shares of all keys, 0 to 1, of which too few replicas answer for the default quorum of a read and of a write. */
+    /**
+     * The fractions of all keys, 0 to 1, that have too few responding replicas for the default read quorum and write
+     * quorum.
+     */
     public record WithoutQuorum(double read, double write) {}
 
     /**
-     * How one member is.
+     * The status of one member.
      *
-     * @param view as the asked node sees it
-     * @param share of the ring
-     * @param state as it says itself, or what its silence or refusal means
-     * @param detail why the member did not tell its status, or how it is sick; else null
-     * @param status null when it did not tell
+     * @param view the member as the responding node sees it
+     * @param share the member's share of the ring
+     * @param state the state that the member reported, or one of the constants below
+     * @param detail why the member reported no status, or how it is sick; otherwise null
+     * @param status the member's own report, or null if there is none
      */
     public record MemberStatus(MemberView view, double share, String state, String detail, NodeStatus status) {
-        /** It does not answer. */
+        /** The member does not respond. */
         public static final String DOWN = "down";
-        /** It goes by an older member list than the asked node. */
+        /** The member has an older member list than the responding node. */
         public static final String BEHIND = "behind";
-        /** It is no member yet, and answers. */
+        /** The node responds, but is not a member yet. */
         public static final String JOINING = "joining";
 
-        /** It does not know this question. */
+        /** The member's version does not support status requests. */
         public static final String OLDER_VERSION = "older-version";
     }
 }

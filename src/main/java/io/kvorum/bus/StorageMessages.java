@@ -27,28 +27,29 @@ import io.kvorum.version.Window;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What the storage verticle is asked, and what it answers. Each question is one of these itself. */
+/** The requests that the storage verticle handles, and their responses. Every request implements this interface. */
 public sealed interface StorageMessages {
     /**
-     * Mint a write; answered at once, before it is on disk.
+     * Creates a new version of a key, with a new dot and timestamp. Completes at once, before the write is on disk.
      *
-     * @param attributes what stands beside the value
-     * @param expiry when the value ends, null when the client did not say
+     * @param attributes the value's attributes
+     * @param expiry when the value expires, or null if the client did not say
      */
     public record Write(
             String key, Value value, ContextToken context, Attributes attributes, Expiry expiry, Window window)
             implements StorageMessages, AboutKey<Appended> {
-        /** A plain value, which lasts. */
+        /** A write of a value without attributes or expiry. */
         public Write(String key, Value value, ContextToken context) {
             this(key, value, context, Attributes.NONE, null, Window.ANY);
         }
     }
 
     /**
-     * Write a value once more that ends at another time; answered as {@link Write}, with what is there when the value has been replaced.
+     * Rewrites a value with a new expiry. The response is as for {@link Write}, and has the current state if the value
+     * has been replaced meanwhile.
      *
-     * @param repeated the write that brought the value
-     * @param context what was seen of the key with it
+     * @param repeated the dot of the write that stored the value
+     * @param context the context that was read together with the value
      */
     public record ChangeExpiry(
             String key, Value value, Attributes attributes, Dot repeated, ContextToken context, Expiry expiry)
@@ -64,41 +65,41 @@ public sealed interface StorageMessages {
     }
 
     /**
-     * Answered when the key's writes up to the sequence are on disk.
+     * Completes when the key's writes up to the sequence number are on disk.
      *
-     * @param sequence that {@link Write} was answered with
+     * @param sequence from the response to {@link Write}
      */
     public record AwaitDurable(String key, long sequence) implements StorageMessages, AboutKey<Void> {}
 
-    /** Mint a dot for a write that a round makes. */
+    /** Creates a dot for the write of a Paxos round. */
     public record MintDot(String key) implements StorageMessages, AboutKey<Dot> {}
 
     /**
-     * Take steps of rounds; answered when what they change is on disk.
+     * Applies Paxos steps as an acceptor. Completes when their changes are on disk.
      *
-     * @param maxBytes steps are refused once the records in the votes before them are so long
+     * @param maxBytes once the records in the votes reach this size, the remaining steps are refused
      */
     public record TakeSteps(List<Step> steps, long maxBytes) implements StorageMessages, AboutKeys<List<Vote>> {}
 
-    /** Merge records of other replicas; answered when they are on disk. */
+    /** Merges records from other replicas. Completes when they are on disk. */
     public record Merge(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}
 
-    /** Merge records that a node offers which has left: the old ones are refused. Answered as {@link Merge}. */
+    /** Like {@link Merge}, for records from a departed node. Old records are refused. */
     public record MergeOfDeparted(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}
 
-    /** Merge records of key ranges that this node takes over; answered as {@link Merge}. */
+    /** Like {@link Merge}, for the records of key ranges that this node is taking over. */
     public record Receive(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}
 
-    /** One entry for each record merged: null, or why it was not. */
+    /** The outcome of a merge, with one entry per record: null for success, or the reason for the failure. */
     public record MergeResults(List<KvorumException> failures) {}
 
     /**
-     * Read this node's own state.
+     * Reads this node's local records of several keys.
      *
-     * @param maxBytes what the lines of the records that are looked at may have together; the first is looked at anyway
+     * @param maxBytes the limit on the total length of the records read. The first record is read regardless
      */
     public record Fetch(List<Wanted> wanted, long maxBytes) implements StorageMessages, AboutKeys<Fetched> {
-        /** Whatever this node has of a key. */
+        /** A fetch of one key, without a digest or a limit. */
         public static Fetch of(String key) {
             return new Fetch(List.of(new Wanted(key, null)), Long.MAX_VALUE);
         }
@@ -107,159 +108,183 @@ public sealed interface StorageMessages {
     /**
      * A key to read.
      *
-     * @param held digest of what the asker holds of it, which need not be sent; null when it holds nothing
+     * @param held the digest of the requester's own record, so that an identical record need not be sent; null if the
+     *     requester has none
      */
     public record Wanted(String key, RecordDigest held) {}
 
-    /** One entry for each key. */
+    /** The response to a {@link Fetch}, with one entry per key. */
     public record Fetched(List<Found> found) {}
 
     /**
-     * What this node has of a key.
+     * The result of fetching one key.
      *
-     * @param record null when the node never heard of the key, holds the same as the asker, or put the record off
-     * @param same whether it is what the asker holds
-     * @param putOff whether there was no room to look at it
+     * @param record null if this node does not know the key, holds the same record as the requester, or put the record
+     *     off
+     * @param same whether this node holds the same record as the requester
+     * @param putOff whether the record was skipped because the size limit was reached
      */
     public record Found(Record record, boolean same, boolean putOff) {
         public static final Found NOTHING = new Found(null, false, false);
         public static final Found SAME = new Found(null, true, false);
         public static final Found PUT_OFF = new Found(null, false, true);
 
-        /** The record, to be sent. */
+        /** A result with a record to send. */
         public static Found of(Record record) {
             return new Found(record, false, false);
         }
     }
 
     /**
-     * Read this node's own state of a key.
+     * Reads this node's local record of one key.
      *
-     * @param maxBytes a record whose line is longer stays where it is
-     * @param digested whether its digest is wanted too
+     * @param maxBytes a record with a longer line is not returned
+     * @param digested whether to return the record's digest too
      */
     public record Look(String key, long maxBytes, boolean digested) implements StorageMessages, AboutKey<Looked> {}
 
     /**
-     * What this node has of a key.
+     * The response to a {@link Look}.
      *
-     * @param record null when the node never heard of the key, or the record's line is too long
-     * @param digest of the record, null where that is null or none was wanted
-     * @param heldBack length of the record's line, when it is too long; else 0
+     * @param record null if this node does not know the key, or the record's line is too long
+     * @param digest the record's digest; null if the record is null, or no digest was requested
+     * @param heldBack the length of the record's line if it is too long; otherwise 0
      */
     public record Looked(Record record, RecordDigest digest, long heldBack) {}
 
-    /** Write a snapshot if one is due; answered when that is done. */
+    /** Writes a snapshot if one is due, and completes when that is done. */
     public record TakeSnapshot() implements StorageMessages, AboutNode<Void> {}
 
-    /** Replace a file of cluster state in the data directory; answered when it is on disk. */
+    /** Replaces a file of cluster state in the data directory. Completes when the file is on disk. */
     @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
     public record SaveFile(String name, byte[] content) implements StorageMessages, AboutNode<Void> {}
 
-    /** Walk the records that have a promise; as {@link NextSlice}. */
+    /** Like {@link NextSlice}, but scans only the records that have a promise. */
     public record NextReserved(Predicate<String> wanted, boolean digested, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
-    /** Prepare the data directory for forms of this level; answered when builds that do not know it open it no more. */
+    /**
+     * Prepares the data directory for the formats of a level. Completes when builds that do not know the level can no
+     * longer open the directory.
+     */
     public record RaiseLevel(int level) implements StorageMessages, AboutNode<Void> {}
 
-    /** It is on disk that this node lacks what recovery found lost; answered when the next start goes by that. */
+    /**
+     * Clears the store's note that recovery lost records, because that loss is now recorded elsewhere on disk.
+     * Completes when the next start will no longer report the loss.
+     */
     public record ForgetLoss() implements StorageMessages, AboutNode<Void> {}
 
-    /** Mint under a new actor from now on. */
+    /** Makes the store create all further dots under a new actor. */
     public record RenewActor() implements StorageMessages, AboutNode<Void> {}
 
     /**
-     * Walk the store.
+     * Begins or continues a scan of the store.
      *
-     * @param wanted the keys whose records are to be shown; of the first message of a walk only
-     * @param deletedBefore only records that were written before are to be shown, in milliseconds since 1970, and of these only such
-     *     as have no value or whose values have ended; 0 to show all; of the first message of a walk only
+     * @param wanted the keys whose records to return; read only from the first message of a scan
+     * @param deletedBefore a time in milliseconds since 1970. Only records that were written before it, and that have
+     *     no value or only expired ones, are returned. 0 returns all records. Read only from the first message of a
+     *     scan
      * @param digested whether to add the records' digests
-     * @param cursor of the slice before; null begins a walk
+     * @param cursor the cursor of the previous slice; null begins a scan
      */
     public record NextSlice(Predicate<String> wanted, long deletedBefore, boolean digested, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
     /**
-     * Look for records that nobody has to know of any more: see {@link io.kvorum.version.Versioned#neededUntilMillis}.
+     * Scans for records that are no longer needed; see {@link io.kvorum.version.Versioned#neededUntilMillis}.
      *
-     * @param untilMillis those that are needed until then at the latest, in milliseconds since 1970
-     * @param cursor null at first, and then the cursor of the slice before
+     * @param untilMillis selects the records that are not needed after this time, in milliseconds since 1970
+     * @param cursor the cursor of the previous slice; null begins a scan
      */
     public record NextExpired(Expired kind, long untilMillis, Predicate<String> wanted, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
     /**
-     * Some encoded records of a walk.
+     * One slice of a scan, as encoded records.
      *
-     * @param digests one for each line; empty where none were wanted
-     * @param cursor asks for the next; null when this was the last
-     * @param total records of all slices so far
+     * @param digests one for each line; empty if none were requested
+     * @param cursor the cursor that requests the next slice; null if this is the last
+     * @param total the number of records in all slices so far
      */
     public record Slice(List<byte[]> lines, List<RecordDigest> digests, String cursor, long total) {}
 
-    /** List this node's keys that hold a value. */
+    /** Lists this node's keys that hold a value. */
     public record ListKeys(KeysRequest request) implements StorageMessages, AboutNode<KeyPage> {}
 
     /**
-     * Ask what tells this node's records from those of another. Answered with 64 bits for each of the ring's sections, or with
-     * nothing while they are made: each message is a part of that work.
+     * Requests this node's anti-entropy digests, 64 bits for each section of the ring. There is no result while the
+     * digests are still being computed, and each request does a part of that work.
      */
     public record GetDigests() implements StorageMessages, AboutNode<long[]> {}
 
-    /** Begin or continue a scan for the digests of some buckets. */
+    /** Begins or continues a scan that computes the digests of some buckets. */
     public record ScanBuckets(BucketDigests.Request request) implements StorageMessages, AboutNode<BucketDigests> {}
 
-    /** See {@link io.kvorum.replication.watch.MemberJournal#answer}. */
+    /** A request to this node's journal of changes; see {@link io.kvorum.replication.watch.MemberJournal#answer}. */
     public record AskJournal(JournalMessages.Request request, long generation, long maxBytes)
             implements StorageMessages, AboutKeys<JournalMessages.Reply> {}
 
     /**
-     * Remove the record of a key that other nodes keep, unless it has changed; answered with whether it was removed.
+     * Removes the record of a key that other nodes keep, unless the record has changed. Returns whether it was removed.
      *
-     * @param digest of the record as it was last seen
+     * @param digest the digest of the record as the sender last saw it
      */
     public record Remove(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
 
-    /** Remove the record of a key that nobody has to know of any more, unless it has changed; answered as {@link Remove}. */
+    /** Purges a record that is no longer needed, unless it has changed. Returns whether it was removed. */
     public record Forget(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
 
-    /** Remove tombstones, or say whether they may be removed: answered as {@link PurgeRequest} says. */
+    /** Purges tombstones, or asks whether they may be purged. {@link PurgeRequest} describes the response. */
     public record Purge(PurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
 
-    /** Remove reserved keys, or say whether they may be removed: answered as {@link ReservedPurgeRequest} says. */
+    /**
+     * Purges reserved keys, or asks whether they may be purged. {@link ReservedPurgeRequest} describes the response.
+     */
     public record PurgeReserved(ReservedPurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}
 
-    /** See {@link io.kvorum.replication.purge.ReservedRecords#dropExpiredValues}. */
+    /**
+     * Replaces expired values with tombstones.
+     *
+     * @see io.kvorum.replication.purge.ReservedRecords#dropExpiredValues
+     */
     public record DropExpiredValues(Expired kind, long untilMillis, String cursor)
             implements StorageMessages, AboutNode<String> {}
 
-    /** Ask for the number of the log's last group commit. */
+    /** Requests the number of the log's last group commit. */
     public record GetLastCommit() implements StorageMessages, AboutNode<Long> {}
 
-    /** See {@link io.kvorum.storage.engine.Capacity#checkRoom}. */
+    /**
+     * Requests the prefixes whose tombstones should be purged early, because a quota, the memory or the disk is nearly
+     * full.
+     *
+     * @see io.kvorum.storage.engine.Capacity#checkRoom
+     */
     public record CheckRoom(List<String> downMembers) implements StorageMessages, AboutNode<List<String>> {}
 
-    /** Ask how far this node has purged. */
+    /** Requests this node's purge horizon, which says how far it has purged. */
     public record GetPurgeHorizon() implements StorageMessages, AboutNode<PurgeHorizon> {}
 
-    /** Adopt another node's purge horizon as far as it reaches further. */
+    /** Raises this node's purge horizon to another node's, wherever that reaches further. */
     public record InheritPurgeHorizon(PurgeHorizon horizon) implements StorageMessages, AboutNode<Void> {}
 
-    /** See {@link io.kvorum.storage.engine.Metadata#setAside}. */
+    /**
+     * Saves records in a file that only operators read, during the check of old files.
+     *
+     * @see io.kvorum.storage.engine.Metadata#setAside
+     */
     public record SetAside(List<Record> records) implements StorageMessages, AboutNode<Void> {}
 
-    /** Write a snapshot that has none of the records which were removed so far. */
+    /** Writes a snapshot without the records that have been removed so far, so that a restart cannot restore them. */
     public record PersistRemovals() implements StorageMessages, AboutNode<Void> {}
 
-    /** Ask how much there is. */
+    /** Requests the store's statistics. */
     public record GetStats() implements StorageMessages, AboutNode<Stats> {}
 
     /**
-     * Figures of the storage.
+     * The store's statistics.
      *
-     * @param keys keys that hold a value
+     * @param keys the number of keys that hold a value
      */
     public record Stats(int keys) {}
 }

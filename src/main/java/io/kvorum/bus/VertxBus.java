@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local event bus. Callable from any thread; answers come on the asker's context.
+ * The {@link Bus} on the local Vert.x event bus. Callable from any thread; a response arrives on the sender's context.
  *
- * <p>A message carries the promise of its answer. The bus's own replies cost a reply address and a timer for each
- * request, which on one event loop is more than the work behind most of them.
+ * <p>Each request carries the promise of its response. The event bus's own replies would cost a reply address and a
+ * timer per request, which on a single event loop is more than the work behind most requests. For the same reason, the
+ * requests that a loop sends to one address in one turn travel in a single event bus message.
  *
- * <p>The questions that a loop asks of one address in the same turn travel in one message, for the same reason.
- *
- * <p>Those who ask share a lock, and whoever answers never waits for it: a loop that has a bus of its own waits for no other.
+ * <p>The senders of one instance share a lock, which handlers never wait for. A loop with its own instance therefore
+ * never waits for another loop.
  */
 public final class VertxBus implements Bus {
     private static final Logger LOG = LoggerFactory.getLogger(VertxBus.class);
@@ -34,18 +34,21 @@ public final class VertxBus implements Bus {
             new DeliveryOptions().setCodecName(IdentityCodec.NAME).setLocalOnly(true);
     private static final long SWEEP_MILLIS = 250;
 
-    /** A message is answered in one task, which must not hold up its loop for long. */
+    /**
+     * The maximum number of requests in one message. They are all handled in one task, which must not hold up its loop
+     * for long.
+     */
     static final int MAX_GATHERED = 64;
 
     private final Vertx vertx;
     private final Map<String, Sender> senders = new ConcurrentHashMap<>();
-    /** The questions without an answer, in a ring around this one, which is none. */
+    /** The sentinel of a circular linked list of the requests that are awaiting a response. */
     private final Delivery open = new Delivery(null, null, Long.MAX_VALUE);
 
     private long sweeps;
     private boolean sweeping;
 
-    /** Prepares the Vert.x for Kvorum's messages; any number of times. */
+    /** Registers Kvorum's codec with the Vert.x instance, which any number of buses may share. */
     public VertxBus(Vertx vertx) {
         this.vertx = vertx;
         registerCodec();
@@ -59,7 +62,7 @@ public final class VertxBus implements Bus {
         }
     }
 
-    /** A question on its way to whoever answers it; linked to its neighbours while it is open. */
+    /** A request in flight. It stays in the list of open requests until it completes. */
     private final class Delivery {
         private final BusMessage<?> request;
         private final Promise<Object> answer = Promise.promise();
@@ -89,9 +92,12 @@ public final class VertxBus implements Bus {
             });
         }
 
-        /** The asker closes it too: whoever answers need not wait for the askers' lock. */
+        /**
+         * Runs the completion on the sender's thread. The sender also unlinks the request, so the handler need not wait
+         * for the senders' lock.
+         */
         private void onAsker(Runnable completion) {
-            // An event loop is one thread: what runs on it already need not be sent to it.
+            // An event loop is one thread, so code that is already on it needs no hop.
             if (Thread.currentThread() == askingThread) {
                 completion.run();
             } else {
@@ -109,15 +115,15 @@ public final class VertxBus implements Bus {
         return (Future<A>) delivery.answer.future();
     }
 
-    /** The body of a message: questions to one address, in the order in which they were asked. */
+    /** The body of an event bus message: requests to one address, in the order in which they were sent. */
     private record Deliveries(List<Delivery> all) {}
 
-    /** The way to one address. */
+    /** The sender for one address, which batches the requests of a loop turn. */
     private final class Sender {
         private final String address;
         private final MessageProducer<Object> producer;
 
-        /** The message that further questions of its loop may join; null when there is none. */
+        /** The unsent batch that further requests from the same loop may join; null if there is none. */
         private List<Delivery> gathered;
 
         Sender(String address) {
@@ -139,7 +145,10 @@ public final class VertxBus implements Bus {
             }
         }
 
-        /** Yields the message that the question begins; null when it has joined one. */
+        /**
+         * Adds the request to a batch. Returns the batch if the request began it, and null if the request joined an
+         * existing one.
+         */
         private synchronized List<Delivery> gather(Delivery delivery) {
             boolean joins = gathered != null
                     && gathered.size() < MAX_GATHERED
@@ -151,7 +160,7 @@ public final class VertxBus implements Bus {
             return joins ? null : gathered;
         }
 
-        @SuppressWarnings("ReferenceEquality") // a later message may be gathered by now
+        @SuppressWarnings("ReferenceEquality") // a later batch may be open by now
         private synchronized void endGathering(List<Delivery> message) {
             if (gathered == message) {
                 gathered = null;
@@ -185,7 +194,7 @@ public final class VertxBus implements Bus {
         return delivery;
     }
 
-    /** Harmless for one that is closed already. */
+    /** Unlinks a request from the list of open ones. Idempotent. */
     private synchronized void close(Delivery delivery) {
         delivery.before.after = delivery.after;
         delivery.after.before = delivery.before;
@@ -193,7 +202,10 @@ public final class VertxBus implements Bus {
         delivery.after = delivery;
     }
 
-    /** Only a handler that is stuck leaves a delivery open past its time, so a coarse look at all of them will do. */
+    /**
+     * Fails the requests that have timed out. Only a stuck handler lets that happen, so a coarse periodic scan of all
+     * open requests is enough.
+     */
     private void sweep() {
         List<Delivery> late = new ArrayList<>();
         synchronized (this) {

@@ -1,8 +1,8 @@
 /**
- * How the verticles of a node speak to each other.
+ * The messages that the verticles of a node exchange, and the bus that carries them.
  *
- * <p>Messages are immutable records handed over as they are. Each is a {@link
- * io.kvorum.bus.BusMessage} that names the type of its answer.
+ * <p>Messages are immutable records, passed by reference. Each is a {@link io.kvorum.bus.BusMessage} that names the
+ * type of its response.
  *
  * <p>Package rule: knows the Vert.x event bus, no HTTP.
  */

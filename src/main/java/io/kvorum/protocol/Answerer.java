@@ -4,22 +4,25 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.request.RequestRules;
 import java.util.function.Function;
 
-/** Who answers a {@link PeerCall} at the node that is asked. */
+/** How the receiving node serves a {@link PeerCall}. */
 public sealed interface Answerer {
-    /** The question that is asked inside the node, which also says whom the call concerns; null when none is. */
+    /**
+     * The type of the bus message that the call becomes inside the node, which also gives the call's scope; null if
+     * there is none.
+     */
     Class<?> question();
 
-    /** A handler that was written for this call alone. */
+    /** A call that is served by its own hand-written handler. */
     record ByHand(Class<?> question) implements Answerer {}
 
     /**
-     * One part of the node, which is asked one question.
+     * A call that is served by sending one bus message to a part of the node, and encoding the response.
      *
-     * @param type of the answer's body
-     * @param writer writes the answer's body; not called for null, which is answered without one
-     * @param onlyOnce whether a call that arrives twice must not be done twice
-     * @param asItIs whether the node answers before it has caught up with the sender's member list
-     * @param <A> the answer inside the node
+     * @param type the content type of the response body
+     * @param writer encodes the response body. It is not called for a null response, which is sent without a body
+     * @param onlyOnce whether a call that arrives twice must be executed only once
+     * @param asItIs whether the node responds without first catching up with the sender's member list
+     * @param <A> the response to the bus message
      */
     record ByPart<A>(
             Class<?> question,
@@ -43,14 +46,14 @@ public sealed interface Answerer {
         }
     }
 
-    /** Makes the question of a request. */
+    /** A decoder that turns an HTTP request into a bus message. */
     @FunctionalInterface
     interface QuestionReader<A> {
         /**
-         * Reads a request's body.
+         * Decodes a request body.
          *
-         * @param body empty without one
-         * @throws io.kvorum.failure.KvorumException when it breaks a rule
+         * @param body empty if the request has none
+         * @throws io.kvorum.failure.KvorumException if the request breaks a rule
          */
         BusMessage<A> read(byte[] body, RequestRules rules, long deadlineNanos);
     }

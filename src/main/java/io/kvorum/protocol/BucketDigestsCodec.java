@@ -16,14 +16,15 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * Digests of {@link Buckets} on the wire. The first request begins a scan, and the second continues it:
- *
+ * The wire format of the anti-entropy digests of {@link Buckets}. The first form of request begins a scan, and the
+ * second continues it:
  * <pre>{"keys":"0-262144","width":1024}   or   {"scan":7}</pre>
  *
- * <p>The answer consists of 64-bit numbers, the highest byte first: the scan, its records so far, and in the end each bucket's digest.
+ * <p>The response consists of big-endian 64-bit numbers: the scan's id, the number of records scanned so far and, once
+ * the scan is complete, the digest of each bucket.
  */
 final class BucketDigestsCodec {
-    /** A range takes at most 22 characters. */
+    /** The maximum size of a request. A range takes at most 22 characters. */
     static final int MAX_BYTES = 24 * BucketDigests.Request.MAX_RANGES;
 
     private static final int HEAD_BYTES = 2 * Long.BYTES;
@@ -42,7 +43,7 @@ final class BucketDigestsCodec {
         return json.toBuffer();
     }
 
-    /** @throws KvorumException INVALID_REQUEST when it is no such request */
+    /** @throws KvorumException INVALID_REQUEST if the body is not such a request */
     static BucketDigests.Request decodeRequest(byte[] body) {
         JsonFields fields = REQUEST.read(body);
         String keys = fields.text("keys");

@@ -6,18 +6,17 @@ import io.kvorum.ring.Sections;
 import java.nio.ByteBuffer;
 
 /**
- * What a node says of all its records: 64 bits for each of the ring's {@link Sections}, in their order, the highest byte first;
- * nothing while it has not gone through all of them yet, and is to be asked again.
+ * The wire format of a node's anti-entropy digests: a big-endian 64-bit number for each of the ring's {@link Sections},
+ * in order. An empty body means that the node is still scanning its records, and should be asked again.
  */
 public final class DigestsCodec {
-    /** The type of the body. */
+    /** The content type of the body. */
     public static final String TYPE = "application/octet-stream";
 
     private static final int BYTES = Sections.COUNT * Long.BYTES;
 
     private DigestsCodec() {}
 
-    /** The body that says so. */
     public static byte[] encode(long[] digests) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.asLongBuffer().put(digests);
@@ -25,10 +24,10 @@ public final class DigestsCodec {
     }
 
     /**
-     * Reads a body.
+     * Decodes a response body.
      *
-     * @return null when it is empty
-     * @throws KvorumException OUTCOME_UNKNOWN when it is too short or too long
+     * @return the digests, or null if the body is empty
+     * @throws KvorumException OUTCOME_UNKNOWN if the body has the wrong length
      */
     public static long[] decode(byte[] body) {
         if (body.length == 0) {

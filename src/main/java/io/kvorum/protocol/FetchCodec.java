@@ -25,23 +25,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keys that one node asks another for, on the wire. The request has one key a line, with the digest of what the asker holds of
- * it, if anything:
- *
+ * The wire format of a read from a replica. The request has one key per line, with the digest of the sender's own
+ * record if it has one:
  * <pre>"hello"   or   {"key":"hello","digest":"00112233445566778899aabbccddeeff"}</pre>
  *
- * <p>The answer has one line for each, in their order: the record, as {@link RecordCodec} writes it, or one of
- *
- * <pre>null                                     the node never heard of the key
- * {"same":true}                            it holds the same as the asker
- * {"ok":false,"code":"…","detail":"…"}     it cannot tell yet, or put the record off ({@link #PUT_OFF})</pre>
+ * <p>The response has one line per key, in the same order. A line is either the record, as {@link RecordCodec} writes
+ * it, or one of
+ * <pre>null                                     the replica does not know the key
+ * {"same":true}                            the replica holds the same record as the sender
+ * {"ok":false,"code":"…","detail":"…"}     the replica cannot tell yet, or put the record off ({@link #PUT_OFF})</pre>
  */
 public final class FetchCodec {
     /**
-     * What a replica answers in place of a record for which its answer has no more room: it is to be asked again. This
-     * instance and no other.
+     * The failure that a replica returns for a record that no longer fits into the response. The sender should ask for
+     * that key again. Decoding always yields this very instance, so callers can compare by identity.
      */
-    @SuppressWarnings("StaticAssignmentOfThrowable") // it has neither a stack trace nor anything that changes
+    @SuppressWarnings("StaticAssignmentOfThrowable") // it is immutable and has no stack trace
     public static final KvorumException PUT_OFF = new KvorumException(
             FailureCode.OVERLOADED, "The batch response has no room left for this record; try again");
 
@@ -60,18 +59,17 @@ public final class FetchCodec {
     private FetchCodec() {}
 
     /**
-     * A key that a peer is asked for.
+     * A key to fetch from a peer.
      *
-     * @param held what this node holds of it, null when it holds nothing
+     * @param held this node's own record of the key, or null if it has none
      */
     public record Asked(String key, Replicas.Held held) {
-        /** Bytes that it takes in a body, about. */
+        /** The approximate number of bytes that this key takes in a request body. */
         public int length() {
             return 2 * key.length() + (held == null ? 3 : 57);
         }
     }
 
-    /** The request's body. */
     public static Buffer encodeRequest(List<Asked> asked) {
         FastJson body = new FastJson(80 * asked.size());
         for (Asked one : asked) {
@@ -92,17 +90,20 @@ public final class FetchCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @param maxKeys keys in one batch
-     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE when there are more
+     * @param maxKeys the maximum number of keys in a batch
+     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE if there are too many keys
      */
     public static List<Wanted> decodeRequest(byte[] body, int maxKeys, RequestRules rules) {
         List<Wanted> plain = plainOrNull(body, maxKeys, rules);
         return plain != null ? plain : parsed(body, maxKeys, rules);
     }
 
-    /** The usual body without a parser: each line has a digest, and no key an escape. Null for anything else, good or bad. */
+    /**
+     * The fast path, which needs no JSON parser: every line has a digest, and no key has an escape. Returns null for
+     * any other body, valid or not.
+     */
     private static List<Wanted> plainOrNull(byte[] body, int maxKeys, RequestRules rules) {
         List<Wanted> wanted = new ArrayList<>();
         for (int line = 0; line < body.length; ) {
@@ -198,10 +199,11 @@ public final class FetchCodec {
     }
 
     /**
-     * The answer's body in parts, in which no record is copied; never to be modified.
+     * Encodes the response body as a list of parts, so that no record is copied. The parts must not be modified.
      *
-     * @param found one entry for each key
-     * @param refusals null when there are none, else one entry for each key, null where it may be told
+     * @param found one entry per key
+     * @param refusals one entry per key, which is null unless the read of that key is refused; or null if none is
+     *     refused
      */
     public static List<byte[]> encodeAnswer(List<Found> found, List<KvorumException> refusals) {
         List<byte[]> parts = new ArrayList<>(2 * found.size());
@@ -222,11 +224,11 @@ public final class FetchCodec {
     }
 
     /**
-     * Reads an answer's body.
+     * Decodes a response body.
      *
-     * @param asked the keys that were asked for
-     * @return the record of each, null when the node never heard of the key
-     * @throws KvorumException OUTCOME_UNKNOWN when there is not one line for each
+     * @param asked the keys of the request
+     * @return the record of each key, or null for a key that the replica does not know
+     * @throws KvorumException OUTCOME_UNKNOWN unless there is exactly one line per key
      */
     public static List<Future<Record>> decodeAnswer(Buffer body, List<Asked> asked) {
         List<Future<Record>> results = new ArrayList<>(asked.size());

@@ -37,21 +37,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A write that one node hands to another, and its answer, on the wire. The request is one JSON object:
- *
+ * The wire format of a write that one node forwards to another to coordinate. The request is one JSON object:
  * <pre>{"key":"hello","value":"world","context":"…","w":"2"}   or   {"key":"hello","delete":true}
  * or   {"key":"hello","ttl":"600000ms"}</pre>
  *
- * <p>The answer is two lines, the evidence and the record that the write made:
- *
+ * <p>The response has two lines, the quorum result and the record that the write produced:
  * <pre>{"timestamp":"1763846033123.00000","n":3,"required":2,"asked":3,"nodes":["node1","node2"],"strict":true}
  * {"key":"hello","siblings":[…],"context":{…},"checksum":"…"}</pre>
  *
- * <p>The deadline travels as a header. A linearizable read is handed on as its key alone, and answered like a write.
+ * <p>The deadline travels in a header. A forwarded linearizable read consists of only its key, and has the same
+ * response as a write.
  */
 public final class ForwardCodec {
     private static final String DELETE = "delete";
-    /** What stands beside the value, as in a record's line. */
+    /** The field for the value's attributes, encoded as in a record's line. */
     private static final String ATTRIBUTES = "attributes";
 
     private static final JsonShape REQUEST =
@@ -62,7 +61,7 @@ public final class ForwardCodec {
     private static final JsonShape READ =
             new JsonShape("The forwarded read", "{\"key\": \"…\"}", Map.of("key", Kind.TEXT));
 
-    /** Bytes of a usual request beside its value. */
+    /** The buffer space for a typical request, not counting its value. */
     private static final int ENVELOPE = 512;
 
     private ForwardCodec() {}
@@ -78,7 +77,6 @@ public final class ForwardCodec {
         return members;
     }
 
-    /** The request's body. */
     public static byte[] encodeRequest(WriteRequest request) {
         FastJson json = new FastJson(ENVELOPE + ValueJson.room(request.value()));
         json.put('{');
@@ -103,10 +101,10 @@ public final class ForwardCodec {
     }
 
     /**
-     * Reads what {@link #encodeRequest} wrote, under the same rules as a client's write.
+     * Decodes the output of {@link #encodeRequest}, applying the same rules as to a client's write.
      *
-     * @return a request that is never sent on
-     * @throws KvorumException when it breaks a rule
+     * @return a request that will not be forwarded again
+     * @throws KvorumException if the request breaks a rule
      */
     public static WriteRequest decodeRequest(byte[] body, RequestRules rules, long deadlineNanos) {
         JsonFields fields = REQUEST.read(body);
@@ -145,7 +143,7 @@ public final class ForwardCodec {
         return null;
     }
 
-    /** The answer's body, without a newline at its end. */
+    /** Encodes the response body, without a trailing newline. */
     public static byte[] encodeAnswer(WriteAnswer answer) {
         QuorumResult quorumResult = answer.quorumResult();
         byte[] head = JsonBytes.object(json -> {
@@ -168,10 +166,10 @@ public final class ForwardCodec {
     }
 
     /**
-     * Reads what {@link #encodeAnswer} wrote.
+     * Decodes the output of {@link #encodeAnswer}.
      *
      * @param key the key that was written
-     * @throws MalformedRecordException when it is not such an answer, or one for another key
+     * @throws MalformedRecordException if the body is not such a response, or is for another key
      */
     public static WriteAnswer decodeAnswer(String key, byte[] body) throws MalformedRecordException {
         int end = 0;

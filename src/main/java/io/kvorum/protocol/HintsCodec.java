@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which hints a node keeps of one key, on the wire. The request is {@code {"key":"hello"}}. The answer has the timestamp of each hint by
- * the replica that it is for: {@code {"hints":{"node3":"1795387444489.00000"}}}.
+ * The wire format of a query for the hints that a node keeps for one key. The request is {@code {"key":"hello"}}. The
+ * response maps each target replica to the timestamp of its hint: {@code {"hints":{"node3":"1795387444489.00000"}}}.
  */
 final class HintsCodec {
-    /** The longest key, with every byte escaped. */
+    /** The maximum size of a request: enough for the longest key, with every byte escaped. */
     static final int MAX_BYTES = 6 * RequestRules.LONGEST_KEY + 64;
 
     private static final JsonShape REQUEST =
@@ -43,7 +43,7 @@ final class HintsCodec {
         });
     }
 
-    /** @throws KvorumException OUTCOME_UNKNOWN when the body is no such answer */
+    /** @throws KvorumException OUTCOME_UNKNOWN if the body is not such a response */
     static Map<String, HybridTimestamp> decodeAnswer(Buffer body) {
         try {
             if (body == null || !(new JsonObject(body).getValue("hints") instanceof JsonObject told)) {

@@ -26,22 +26,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys that one node holds, on the wire. The request, where {@code after} may be missing:
- *
+ * The wire format of a listing of the keys that one node holds. In the request, {@code after} is optional:
  * <pre>{"prefix":"user:","after":"user:42","maxKeys":100,"maxBytes":1048576}</pre>
  *
- * <p>For a directory it also has {@code "directory":"user:","delimiter":":"}, which a node that does not know them refuses.
+ * <p>A request for a directory also has {@code "directory":"user:","delimiter":":"}. A node that does not know these
+ * fields refuses it.
  *
- * <p>The answer, where a value has its {@code type} if it was stored with one, and {@code expires} if it has an end:
- *
+ * <p>In the response, a value has {@code type} if it was stored with a content type, and {@code expires} if it expires:
  * <pre>{"upTo":"user:99","among":["node1","node2"],"keys":[{"key":"user:43","dots":-12345,"values":[{"timestamp":123,"bytes":5}]}]}</pre>
  *
- * <p>{@code upTo} is missing when there are no more keys, {@code among} and {@code ranges} when the node holds all that it should
- * ({@link HeldKeys}).
- * Other versions may add members, so a reader takes what it knows.
+ * <p>{@code upTo} is absent if there are no more keys. {@code among} and {@code ranges} are absent if the node holds
+ * all its key ranges (see {@link HeldKeys}). Other versions may add fields to the response, so the decoder ignores
+ * unknown ones.
  */
 public final class KeysCodec {
-    /** Four of the longest keys, all of whose characters are escaped. */
+    /** The maximum size of a request: enough for four of the longest keys, with every character escaped. */
     static final int MAX_BYTES = 32 * 1024;
 
     private static final JsonShape REQUEST = new JsonShape(
@@ -63,7 +62,6 @@ public final class KeysCodec {
 
     private KeysCodec() {}
 
-    /** The request's body. */
     public static byte[] encodeRequest(KeysRequest request) {
         return JsonBytes.object(json -> {
             json.writeStringField("prefix", request.prefix());
@@ -80,9 +78,9 @@ public final class KeysCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @throws KvorumException INVALID_REQUEST
+     * @throws KvorumException INVALID_REQUEST if the body is malformed
      */
     public static KeysRequest decodeRequest(byte[] body) {
         JsonFields fields = REQUEST.read(body);
@@ -103,7 +101,6 @@ public final class KeysCodec {
                 fields.has("delimiter") ? new Directory(fields.text("directory"), fields.text("delimiter")) : null);
     }
 
-    /** The answer's body. */
     public static byte[] encodeAnswer(HeldKeys held) {
         return JsonBytes.object(json -> {
             if (held.page().upTo() != null) {
@@ -149,9 +146,9 @@ public final class KeysCodec {
     }
 
     /**
-     * Reads an answer's body.
+     * Decodes a response body.
      *
-     * @throws MalformedRecordException when it is not readable
+     * @throws MalformedRecordException if the body is malformed
      */
     public static HeldKeys decodeAnswer(byte[] body) throws MalformedRecordException {
         try (JsonParser json = JsonShape.parser("The response", body)) {

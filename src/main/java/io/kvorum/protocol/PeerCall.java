@@ -8,32 +8,34 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * One question that a node asks another, as both sides need it: a row of {@link PeerCalls}.
+ * The definition of one kind of call between nodes, for both the sender and the receiver. Each is a row of
+ * {@link PeerCalls}.
  *
- * @param request writes the request's body; yields null for none
- * @param answer reads the answer's body
- * @param answerer who answers at the node that is asked
- * @param <Q> the question as the asker has it
- * @param <A> the answer as the asker hears it
+ * @param request encodes the request body, or returns null if there is none
+ * @param answer decodes the response body
+ * @param answerer how the receiving node serves the call
+ * @param <Q> the request, as the sender passes it in
+ * @param <A> the response, as the sender gets it back
  */
 public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerReader<Q, A> answer, Answerer answerer) {
-    /** Whether it is about several keys: the answer speaks of each of them, in their order. */
+    /** Whether the call is about several keys. Its response then covers each of them, in request order. */
     public boolean isAboutKeys() {
         return answerer.question() != null && AboutKeys.class.isAssignableFrom(answerer.question());
     }
 
     /**
-     * How a request looks over HTTP.
+     * The HTTP form of a call.
      *
-     * @param type of the body, null without one
-     * @param maxBytes of the body
-     * @param mustName whether the sender must name its cluster; an operator's look at a node need not
+     * @param type the content type of the request body, or null if there is no body
+     * @param maxBytes the maximum size of the request body
+     * @param mustName whether the sender must name its cluster. Routes with which operators inspect a node do not
+     *     require that
      */
     public record Route(
             String method, String path, String type, ToIntFunction<KvorumConfig> maxBytes, boolean mustName) {
         /** The content type of one JSON object. */
         public static final String JSON = "application/json";
-        /** The content type of lines of JSON, one for each item. */
+        /** The content type of newline-delimited JSON, with one line per item. */
         public static final String LINES = "application/x-ndjson";
 
         static Route get(String path) {
@@ -44,20 +46,20 @@ public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerRea
             return new Route("POST", path, type, maxBytes, true);
         }
 
-        /** The same for a question that changes nothing, which operators may ask too. */
+        /** This route as a read-only one that operators may call too, without naming the cluster. */
         Route forLooks() {
             return new Route(method, path, type, maxBytes, false);
         }
     }
 
-    /** Reads an answer. */
+    /** A decoder for the response to a call. */
     @FunctionalInterface
     public interface AnswerReader<Q, A> {
         /**
-         * Reads an answer's body.
+         * Decodes a response body.
          *
-         * @param question that was asked
-         * @param body null or empty without one
+         * @param question the request that was sent
+         * @param body null or empty if the response has none
          */
         A read(Q question, Buffer body) throws MalformedRecordException;
     }

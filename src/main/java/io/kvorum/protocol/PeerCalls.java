@@ -54,24 +54,26 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The one table of what nodes ask of each other. The client ({@code peer}), the routes ({@code http}) and the table in {@code
- * internals/membership.md} follow it. To add a question, add its row, and the question inside the node that answers it.
+ * The table of all calls between nodes. The client ({@code peer}), the routes ({@code http}) and the table in
+ * {@code internals/membership.md} all follow it. To add a call, add a row here, and the bus message that serves the
+ * call inside the node.
  *
- * <p>A call about several keys is answered key by key, in their order. No call tells how many event loops a node has.
+ * <p>The response to a call about several keys covers them in request order. No call reveals how many event loops a
+ * node has.
  */
 public final class PeerCalls {
     private static final int MAX_TOPOLOGY = 4 * 1024 * 1024;
-    /** Two member lists of a thousand ids. */
+    /** The maximum size of a transfer request: enough for two member lists of a thousand ids. */
     private static final int MAX_TRANSFER = 4 * 1024 * 1024;
 
-    /** Records to keep. */
+    /** Stores records at a replica. */
     public static final PeerCall<List<Record>, List<Future<Void>>> REPLICATE = new PeerCall<>(
             Route.post("/internal/replicate", Route.LINES, PeerCalls::batchOrRecord),
             ReplicateCodec::encodeRequest,
             (records, body) -> ReplicateCodec.decodeAnswer(body, records.size()),
             new ByHand(Merge.class));
 
-    /** What the other has of some keys. */
+    /** Reads a replica's records of some keys. */
     public static final PeerCall<List<FetchCodec.Asked>, List<Future<Record>>> FETCH = new PeerCall<>(
             Route.post("/internal/fetch", Route.LINES, config -> config.limits().batchBytes())
                     .forLooks(),
@@ -79,7 +81,7 @@ public final class PeerCalls {
             (asked, body) -> FetchCodec.decodeAnswer(body, asked),
             new ByHand(Fetch.class));
 
-    /** What tells the other's records from those of this node. */
+    /** Gets the peer's digest of each section of the ring, for anti-entropy. */
     public static final PeerCall<Void, long[]> DIGESTS = new PeerCall<>(
             Route.get("/internal/digests"),
             nothing -> null,
@@ -90,7 +92,7 @@ public final class PeerCalls {
                     DigestsCodec.TYPE,
                     DigestsCodec::encode));
 
-    /** The same for parts of sections. Builds before 0.4.0 answer that there is no such route. */
+    /** Gets the peer's digests of parts of sections. Builds before 0.4.0 lack the route. */
     public static final PeerCall<BucketDigests.Request, BucketDigests> BUCKET_DIGESTS = new PeerCall<>(
             Route.post("/internal/bucket-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
             BucketDigestsCodec::encodeRequest,
@@ -101,17 +103,17 @@ public final class PeerCalls {
                     DigestsCodec.TYPE,
                     BucketDigestsCodec::encodeAnswer));
 
-    /** Which tombstones may be removed, as far as the other knows. */
+    /** Asks the peer which of some tombstones it agrees to purge. */
     public static final PeerCall<PurgeRequest, List<Boolean>> PURGEABLE = purge(
             Route.post("/internal/purgeable", Route.LINES, config -> PurgeCodec.MAX_BYTES)
                     .forLooks(),
             false);
 
-    /** Tombstones to remove; the sender has asked all members whether they may be removed. */
+    /** Purges tombstones, after the sender has asked all members with {@link #PURGEABLE}. */
     public static final PeerCall<PurgeRequest, List<Boolean>> PURGE =
             purge(Route.post("/internal/purge", Route.LINES, config -> PurgeCodec.MAX_BYTES), true);
 
-    /** Reserved keys to remove, or the question whether they may be removed. Either raises the other's promise floor. */
+    /** Purges reserved keys, or asks whether they may be purged. Either form raises the peer's promise floor. */
     public static final PeerCall<ReservedPurgeRequest, List<Boolean>> PURGE_RESERVED = new PeerCall<>(
             Route.post("/internal/purge-reserved", Route.LINES, config -> PurgeCodec.MAX_BYTES),
             ReservedPurgeCodec::encodeRequest,
@@ -122,7 +124,7 @@ public final class PeerCalls {
                     Route.LINES,
                     PurgeCodec::encodeAnswer));
 
-    /** How far the other has purged. Builds before 0.5.0 answer that there is no such route. */
+    /** Asks how far the peer has purged. Builds before 0.5.0 lack the route. */
     public static final PeerCall<Void, PurgeStatus> PURGE_STATUS = new PeerCall<>(
             Route.get("/internal/horizon"),
             nothing -> null,
@@ -133,7 +135,10 @@ public final class PeerCalls {
                     Route.JSON,
                     PurgeStatusCodec::encode));
 
-    /** What the other has received of a key so far. Builds before 0.6.0 lack the route, and tell no status that leads to this call. */
+    /**
+     * Asks what the peer has received of a key so far. Builds before 0.6.0 lack the route, but never report a status
+     * that leads to this call.
+     */
     public static final PeerCall<String, Record> RECEIVED = new PeerCall<>(
             Route.post("/internal/received", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
@@ -144,7 +149,7 @@ public final class PeerCalls {
                     Route.JSON,
                     Record::line));
 
-    /** The other's keys that hold a value, in order. */
+    /** Lists the peer's keys that hold a value, in order. */
     public static final PeerCall<KeysRequest, HeldKeys> KEYS = new PeerCall<>(
             Route.post("/internal/keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
                     .forLooks(),
@@ -156,7 +161,10 @@ public final class PeerCalls {
                     Route.JSON,
                     KeysCodec::encodeAnswer));
 
-    /** A write to coordinate, which the sender is no replica for, or whose rounds queue at the other. */
+    /**
+     * Forwards a write for the peer to coordinate, because the sender is not a replica, or because the key's Paxos
+     * rounds queue at the peer.
+     */
     public static final PeerCall<WriteRequest, WriteAnswer> COORDINATE = new PeerCall<>(
             Route.post("/internal/coordinate", Route.JSON, PeerCalls::batchOrRecord),
             request -> Buffer.buffer(ForwardCodec.encodeRequest(request)),
@@ -164,7 +172,7 @@ public final class PeerCalls {
             ByPart.of(Write.class, PeerCalls::write, Route.LINES, ForwardCodec::encodeAnswer)
                     .once());
 
-    /** A linearizable read to coordinate, in turn with the key's writes. */
+    /** Forwards a linearizable read, for the peer to queue with the key's writes. */
     public static final PeerCall<String, ReadAnswer> READ = new PeerCall<>(
             Route.post("/internal/read", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
@@ -175,7 +183,10 @@ public final class PeerCalls {
                     Route.LINES,
                     ForwardCodec::encodeReadAnswer));
 
-    /** A blocking read repair to make for a sender that has left, and whose old records the replicas refuse. */
+    /**
+     * Delegates a blocking read repair to the peer, because the sender has left the cluster and the replicas refuse its
+     * old records.
+     */
     public static final PeerCall<String, Void> REPAIR = new PeerCall<>(
             Route.post("/internal/repair", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
@@ -208,7 +219,7 @@ public final class PeerCalls {
                     Route.JSON,
                     uses -> uses.toString().getBytes(StandardCharsets.US_ASCII)));
 
-    /** Steps of rounds to vote on. */
+    /** Sends Paxos steps to an acceptor, and returns its votes. */
     public static final PeerCall<List<Step>, List<Future<Vote>>> VOTE = new PeerCall<>(
             Route.post(
                     "/internal/vote",
@@ -222,21 +233,21 @@ public final class PeerCalls {
                     Route.LINES,
                     VoteCodec::encodeAnswer));
 
-    /** The next page of the key ranges that the sender takes over. */
+    /** Pulls the next page of the key ranges that the sender is taking over. */
     public static final PeerCall<TransferCodec.Asked, TransferPage> TRANSFER = new PeerCall<>(
             Route.post("/internal/transfer", Route.JSON, config -> MAX_TRANSFER),
             asked -> Buffer.buffer(TransferCodec.encodeRequest(asked.request(), asked.cursor())),
             (asked, body) -> page(body),
             new ByHand(NextSlice.class));
 
-    /** The member list that the other goes by. */
+    /** Gets the peer's member list. */
     public static final PeerCall<Void, Topology> TOPOLOGY = new PeerCall<>(
             Route.get("/internal/topology"),
             nothing -> null,
             (nothing, body) -> Topology.fromJson(body.getBytes()),
             new ByHand(null));
 
-    /** A member list to take in; answered with the one that is in force then. */
+    /** Gossips a member list. The peer merges it, and responds with the list that is then in force. */
     public static final PeerCall<Topology, Topology> LEARN = new PeerCall<>(
             Route.post("/internal/topology", Route.JSON, config -> MAX_TOPOLOGY),
             topology -> Buffer.buffer(topology.toJson()),
@@ -244,11 +255,14 @@ public final class PeerCalls {
             ByPart.of(Learn.class, PeerCalls::learn, Route.JSON, Topology::toJson)
                     .beforeCatchingUp());
 
-    /** Whether the other is there, and what its clock shows; what the two know of each other goes with every call. */
+    /**
+     * Checks that the peer is up, and reads its clock. Like every call, a ping also exchanges what the nodes know of
+     * each other.
+     */
     public static final PeerCall<Void, OptionalLong> PING = new PeerCall<>(
             Route.get("/internal/ping"), nothing -> null, (nothing, body) -> PingCodec.decode(body), new ByHand(null));
 
-    /** How the other is; one that cannot take in a newer member list tells too. */
+    /** Gets the peer's status. The peer responds even if it cannot adopt a newer member list. */
     public static final PeerCall<Void, NodeStatus> STATUS = new PeerCall<>(
             Route.get("/internal/status"),
             nothing -> null,
@@ -256,7 +270,7 @@ public final class PeerCalls {
             ByPart.of(GetStatus.class, (nothing, rules, deadline) -> new GetStatus(), Route.JSON, StatusCodec::encode)
                     .beforeCatchingUp());
 
-    /** Which hints the other keeps of a key. Released builds answer that there is no such route. */
+    /** Asks which hints the peer keeps for a key. Older builds lack the route. */
     public static final PeerCall<String, Map<String, HybridTimestamp>> HINTS = new PeerCall<>(
             Route.post("/internal/hints", Route.JSON, config -> HintsCodec.MAX_BYTES)
                     .forLooks(),
@@ -302,14 +316,14 @@ public final class PeerCalls {
 
     private PeerCalls() {}
 
-    /** Every question; unmodifiable. */
+    /** All calls; unmodifiable. */
     public static List<PeerCall<?, ?>> all() {
         return ALL;
     }
 
     /**
-     * Whether the call of this path is made for a single request of a client. There may be many at once, and most wait for calls that the
-     * other node makes.
+     * Whether the call with this path is made on behalf of a single client request. Many such calls may be in flight at
+     * once, and most of them wait for further calls that the receiver makes.
      */
     public static boolean isForward(String path) {
         return path.equals(COORDINATE.route().path())
@@ -319,7 +333,10 @@ public final class PeerCalls {
                 || path.equals(USES_TURN.route().path());
     }
 
-    /** A batch, or a single record that is larger than any batch: it must travel too, or it is never replicated. */
+    /**
+     * The body limit for a batch, or for a single record if that can be larger. Such a record must fit too, or it would
+     * never be replicated.
+     */
     private static int batchOrRecord(KvorumConfig config) {
         LimitsConfig limits = config.limits();
         long values = config.conflicts() == ConflictPolicy.SIBLINGS ? limits.siblings() : 1;

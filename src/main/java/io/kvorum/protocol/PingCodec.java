@@ -9,28 +9,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * The answer to a ping, {@code {"clockMillis":1795387444489}}: what the machine's wall clock shows. Versions before 0.3.0 send and get no
- * body. It is no header because signatures cover the body, and cannot cover a new header without locking those versions out.
+ * The wire format of the response to a ping, {@code {"clockMillis":1795387444489}}, which reports the machine's wall
+ * clock. Versions before 0.3.0 neither send nor get a body. The time is in the body because signatures already cover
+ * the body, and could not cover a new header without locking those versions out.
  */
 public final class PingCodec {
     private static final String CLOCK = "clockMillis";
 
-    /** Pings are most of an idle node's work, so the usual answer is written and read without the JSON library. */
+    /** Pings are most of an idle node's work, so the usual response is written and read without the JSON library. */
     private static final String HEAD = "{\"" + CLOCK + "\":";
 
     private static final String TAIL = "}\n";
 
     private PingCodec() {}
 
-    /** The answer's body. */
     public static byte[] encode(long wallMillis) {
         return (HEAD + wallMillis + TAIL).getBytes(StandardCharsets.US_ASCII);
     }
 
     /**
-     * Reads an answer's body; empty when it tells no clock.
+     * Decodes a response body. The result is empty if the response reports no clock.
      *
-     * @throws MalformedRecordException when there is a body that is no JSON object
+     * @throws MalformedRecordException if there is a body and it is not a JSON object
      */
     public static OptionalLong decode(Buffer bodyOrNull) throws MalformedRecordException {
         if (bodyOrNull == null || bodyOrNull.length() == 0) {

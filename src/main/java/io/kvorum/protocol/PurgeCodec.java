@@ -19,19 +19,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tombstones that have been kept long enough, on the wire. The request has one a line, with when its key was deleted:
- *
+ * The wire format of a purge of tombstones that have been kept long enough. The request has one tombstone per line,
+ * with the time at which its key was deleted:
  * <pre>{"key":"hello","digest":"00112233445566778899aabbccddeeff","millis":1763846033123}</pre>
  *
- * <p>The answer has {@code true} or {@code false} on a line for each, in their order; or nothing when the node cannot tell now.
+ * <p>The response has a line with {@code true} or {@code false} for each tombstone, in the same order. It is empty if
+ * the node cannot tell now.
  */
 public final class PurgeCodec {
-    /** Tombstones in one request; the same for all nodes, whatever their configuration says. */
+    /**
+     * The maximum number of tombstones in a request. It is the same on all nodes, regardless of their configuration.
+     */
     static final int MAX_TOMBSTONES = 1_024;
 
     private static final int LONGEST_LINE = 6 * 1_024 + 128;
 
-    /** Room for the longest keys, all of whose characters are escaped. */
+    /** The maximum size of a request: enough for the longest keys, with every character escaped. */
     public static final int MAX_BYTES = MAX_TOMBSTONES * LONGEST_LINE;
 
     private static final JsonShape TOMBSTONE = new JsonShape(
@@ -44,7 +47,7 @@ public final class PurgeCodec {
 
     private PurgeCodec() {}
 
-    /** The request's body. Whether they are to be removed the path says. */
+    /** Encodes the request body. The route, not the body, says whether to remove the tombstones or only to ask. */
     public static Buffer encodeRequest(PurgeRequest request) {
         Buffer body = Buffer.buffer();
         for (Tombstone tombstone : request.tombstones()) {
@@ -59,9 +62,9 @@ public final class PurgeCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE when there are too many
+     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE if there are too many tombstones
      */
     public static PurgeRequest decodeRequest(byte[] body, boolean remove, RequestRules rules) {
         List<Tombstone> tombstones = new ArrayList<>();
@@ -93,7 +96,6 @@ public final class PurgeCodec {
         }
     }
 
-    /** The answer's body. */
     public static byte[] encodeAnswer(List<Boolean> answers) {
         StringBuilder lines = new StringBuilder();
         answers.forEach(yes -> lines.append(yes).append('\n'));
@@ -101,10 +103,10 @@ public final class PurgeCodec {
     }
 
     /**
-     * Reads an answer's body.
+     * Decodes a response body.
      *
-     * @return null when it is empty
-     * @throws KvorumException OUTCOME_UNKNOWN when there is not one answer for each
+     * @return one result per tombstone, or null if the body is empty
+     * @throws KvorumException OUTCOME_UNKNOWN unless there is exactly one result per tombstone
      */
     public static List<Boolean> decodeAnswer(Buffer body, int expected) {
         if (body == null || body.length() == 0) {

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A {@link PurgeStatus} on the wire: one line of JSON with a checksum, or nothing while the node cannot tell. */
+/**
+ * The wire format of a {@link PurgeStatus}: one line of JSON with a checksum, or an empty body while the node cannot
+ * tell.
+ */
 final class PurgeStatusCodec {
     private static final String SINCE = "sinceMillis";
     private static final String TOMBSTONES = "tombstonesMillis";
@@ -39,7 +42,7 @@ final class PurgeStatusCodec {
         SealedJson json = SealedJson.parse(bodyOrNull.getBytes());
         PurgeHorizon horizon = new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), json.number(RESERVED));
         if (!json.has(STATE)) {
-            // Version 0.5.0 does not tell why it refuses reads, so it may have lost data and wait for the caller.
+            // Version 0.5.0 does not say why it refuses reads, so it may have lost data and be waiting for the caller.
             return new PurgeStatus(horizon, json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING, Set.of());
         }
         String awaited = json.text(AWAITED);

@@ -17,21 +17,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records that one node gives another to keep, on the wire. The request has one record a line, as {@link RecordCodec} writes
- * it. The answer has one line for each, in their order:
- *
+ * The wire format of a batch of records for a replica to store. The request has one record per line, as
+ * {@link RecordCodec} writes it. The response has one line per record, in the same order:
  * <pre>{"ok":true}   or   {"ok":false,"code":"clock_skew","detail":"…"}</pre>
  */
 public final class ReplicateCodec {
     private static final byte[] OK = "{\"ok\":true}\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NEWLINE = {'\n'};
 
-    /** Lines that are longer on average are not copied for each peer. Shorter ones cost less to copy than to keep apart. */
+    /**
+     * Lines above this average length are wrapped instead of being copied for each peer. Shorter lines are cheaper to
+     * copy than to wrap.
+     */
     private static final int COPIED_BYTES = 4 * 1024;
 
     private ReplicateCodec() {}
 
-    /** The request's body. */
     public static Buffer encodeRequest(List<Record> records) {
         int length = 0;
         for (Record record : records) {
@@ -53,10 +54,10 @@ public final class ReplicateCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @param maxRecords lines in one batch
-     * @throws KvorumException TOO_LARGE when there are more
+     * @param maxRecords the maximum number of records in a batch
+     * @throws KvorumException TOO_LARGE if there are too many records
      */
     public static Batch decodeRequest(byte[] body, int maxRecords, RequestRules rules) {
         Batch batch = new Batch();
@@ -79,12 +80,12 @@ public final class ReplicateCodec {
     }
 
     /**
-     * Records that came in one body, each good or bad on its own: one damaged line must not hold up the others. Collects the
-     * result of each in the order they came.
+     * The records of one request. Each line is validated on its own, so that one damaged line does not hold up the
+     * others. The results keep the order of the lines.
      */
     public static final class Batch {
         private final List<Record> good = new ArrayList<>();
-        /** One entry for each line: null for a good record, else what is wrong. */
+        /** One entry per line: null for a valid record, and otherwise what is wrong with it. */
         private final List<KvorumException> failures = new ArrayList<>();
 
         private Batch() {}
@@ -103,17 +104,17 @@ public final class ReplicateCodec {
             }
         }
 
-        /** Lines that came, good and bad. */
+        /** The number of lines, valid or not. */
         public int size() {
             return failures.size();
         }
 
-        /** The records whose lines are in order. */
+        /** The records of the valid lines. */
         public List<Record> good() {
             return good;
         }
 
-        /** What became of each line, given what became of each good record; null where nothing is wrong. */
+        /** The result of each line, given the result of storing each valid record. Null means success. */
         public List<KvorumException> results(List<KvorumException> merged) {
             List<KvorumException> results = new ArrayList<>(failures.size());
             int next = 0;
@@ -125,9 +126,9 @@ public final class ReplicateCodec {
     }
 
     /**
-     * The answer's body.
+     * Encodes the response body.
      *
-     * @param results one for each record, null for one that is stored
+     * @param results one entry per record, which is null if the record was stored
      */
     public static byte[] encodeAnswer(List<KvorumException> results) {
         List<byte[]> lines = new ArrayList<>(results.size());
@@ -146,17 +147,17 @@ public final class ReplicateCodec {
         return body;
     }
 
-    /** The answer's body when the record came alone, as JSON, and is stored. */
+    /** The response body for a stored record that was sent alone, as JSON. */
     public static byte[] encodeStored() {
         return Arrays.copyOf(OK, OK.length - 1);
     }
 
     /**
-     * Reads an answer's body.
+     * Decodes a response body.
      *
-     * @param records how many were sent
-     * @return what became of each; of one whose line is not readable nobody knows whether it was stored
-     * @throws KvorumException OUTCOME_UNKNOWN when there is not one line for each
+     * @param records the number of records sent
+     * @return the result for each record. If a line is unreadable, the outcome for its record is unknown
+     * @throws KvorumException OUTCOME_UNKNOWN unless there is exactly one line per record
      */
     public static List<Future<Void>> decodeAnswer(Buffer body, int records) {
         List<Future<Void>> results = new ArrayList<>(records);

@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The purge of reserved keys on the wire. The request has a head, and then a line for each key. The answer is that of {@link
- * PurgeCodec}.
- *
+ * The wire format of a purge of reserved keys. The request has a header line, followed by one line per key. The
+ * response is the same as in {@link PurgeCodec}.
  * <pre>{"floor":1763846033000,"remove":false}
  * {"key":"hello"}</pre>
  */
@@ -32,7 +31,6 @@ public final class ReservedPurgeCodec {
 
     private ReservedPurgeCodec() {}
 
-    /** The request's body. */
     public static Buffer encodeRequest(ReservedPurgeRequest request) {
         Buffer body = Buffer.buffer(JsonBytes.object(json -> {
             json.writeNumberField("floor", request.floorMillis());
@@ -45,9 +43,9 @@ public final class ReservedPurgeCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE when there are too many keys
+     * @throws KvorumException INVALID_REQUEST, INVALID_KEY, or TOO_LARGE if there are too many keys
      */
     public static ReservedPurgeRequest decodeRequest(byte[] body, RequestRules rules) {
         int end = ByteScan.indexOf(body, 0, body.length, (byte) '\n');

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the answers to all batches have in common: one line for each item, in their order, and how one tells of a failure:
- *
+ * The format that all batch responses share: one line per item, in request order. The line for a failure looks like
+ * this:
  * <pre>{"ok":false,"code":"clock_skew","detail":"…"}</pre>
  */
 final class ResultLines {
-    /** How a line begins that tells of a failure; no record begins so. */
+    /** The prefix of a failure line. No record begins this way. */
     private static final byte[] FAILED = "{\"ok\":false".getBytes(StandardCharsets.US_ASCII);
 
     private static final JsonShape RESULT = new JsonShape(
@@ -30,7 +30,7 @@ final class ResultLines {
 
     private ResultLines() {}
 
-    /** The lines of an answer, without their newlines. */
+    /** Splits a response into the expected number of lines, without their newlines. */
     static List<byte[]> split(Buffer body, int expected) {
         List<byte[]> lines = new ArrayList<>(expected);
         byte[] bytes = body == null ? new byte[0] : body.getBytes();
@@ -49,12 +49,12 @@ final class ResultLines {
         return lines;
     }
 
-    /** Whether a line, which came without its newline, is the one that was written with it. */
+    /** Whether a received line, which has no newline, equals a written line, which has one. */
     static boolean is(byte[] line, byte[] written) {
         return Arrays.equals(line, 0, line.length, written, 0, written.length - 1);
     }
 
-    /** The line of a failure, its newline included. */
+    /** Encodes a failure as a line, including the newline. */
     static byte[] encode(KvorumException failure) {
         byte[] object = JsonBytes.object(json -> {
             json.writeBooleanField("ok", false);
@@ -66,12 +66,14 @@ final class ResultLines {
         return line;
     }
 
-    /** Whether a line tells of a failure. */
     static boolean isFailure(byte[] line) {
         return ByteScan.hasAt(line, 0, FAILED);
     }
 
-    /** The failure that a line tells of. Only a whole and plain one may say that nothing was applied. */
+    /**
+     * Decodes a failure line. A malformed line or an unknown code yields OUTCOME_UNKNOWN, because only an intact
+     * failure may claim that nothing was applied.
+     */
     static KvorumException failure(byte[] line) {
         try {
             JsonFields result = RESULT.read(line);
@@ -82,7 +84,7 @@ final class ResultLines {
                         detail == null ? "no detail given" : detail);
             }
         } catch (KvorumException unreadable) {
-            // Answered below, like anything else that is no result.
+            // Reported below, like any other malformed result.
         }
         return new KvorumException(FailureCode.OUTCOME_UNKNOWN, "A replica returned a malformed result");
     }

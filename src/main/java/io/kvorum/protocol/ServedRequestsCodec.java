@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The member {@code requests} of a node's status:
- *
+ * The wire format of the {@code requests} field in a node's status:
  * <pre>{"read":{"count":123,"failed":0,"buckets":[{"le":0.001,"count":100},…]},"write":{…},"batch":{…},
  * "batchRead":{…},"batchWrite":{…}}</pre>
  */
@@ -47,7 +46,10 @@ final class ServedRequestsCodec {
         json.writeEndObject();
     }
 
-    /** Null when a part that all versions send has another form: the rest of the status is still of use then. */
+    /**
+     * Decodes the field. Returns null if a part that all versions send is malformed, so that the rest of the status
+     * remains usable.
+     */
     static ServedRequests read(JsonObject json) {
         Counts read = counts(json.getValue("read"));
         Counts write = counts(json.getValue("write"));

@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A call under the cluster's secret. Its header {@value InternalHeaders#SIGNATURE} is {@code millis.sender.number.body.signature}.
- * The signature covers the other four, method, target, content type and the headers of nodes; so a stranger is refused before its
- * body is read. The answer's header is a signature of the call's, with its own status, headers and body.
+ * A call between nodes that is signed with the cluster secret. Its {@value InternalHeaders#SIGNATURE} header has the
+ * form {@code millis.sender.number.body.signature}. The signature covers the other four parts, the method, the target,
+ * the content type and the internal headers. An unauthenticated caller is therefore refused before its body is read.
+ * The response is signed too, over the call's signature and the response's own status, headers and body.
  *
  * @param body the SHA-256 of the call's body, in base64url
  */
@@ -19,11 +20,11 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
     private static final int PARTS = 5;
 
     /**
-     * What makes a call the only one of its kind.
+     * The values that make a signed call unique.
      *
-     * @param millis on the sender's wall clock
-     * @param sender random, and the same for all calls of a process
-     * @param number counts them
+     * @param millis the time on the sender's wall clock
+     * @param sender a random id that is the same for all calls of a process
+     * @param number the sequence number of the call within that process
      */
     public record Stamp(long millis, String sender, long number) {
         String text() {
@@ -32,9 +33,9 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
     }
 
     /**
-     * A call without its body.
+     * The parts of a call other than its body.
      *
-     * @param headers yields null for one that is absent
+     * @param headers looks up a header by name, and returns null if it is absent
      */
     public record Head(String method, String target, String contentType, UnaryOperator<String> headers) {}
 
@@ -43,7 +44,7 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
         return new SignedCall(secret, stamp, digest, secret.sign(callText(stamp, head, digest)));
     }
 
-    /** The call that came with this header; null unless one of the secrets has signed it. */
+    /** Verifies a call's signature header. Returns null unless one of the secrets signed the call. */
     public static SignedCall verify(List<ClusterSecret> secrets, String header, Head head) {
         String[] parts = header.split("\\.", PARTS);
         if (parts.length != PARTS) {
@@ -67,12 +68,12 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
         return body.equals(digest(List.of(bytes)));
     }
 
-    /** The header for the answer. */
+    /** The signature header for the response to this call. */
     public String signAnswer(int status, UnaryOperator<String> headers, List<byte[]> parts) {
         return secret.sign(answerText(status, headers, parts));
     }
 
-    /** Whether this is what a node with the secret answered to this very call. */
+    /** Whether a node that has the secret sent this response to this very call. */
     public boolean isAnswer(int status, UnaryOperator<String> headers, byte[] bytes) {
         return secret.hasSigned(answerText(status, headers, List.of(bytes)), headers.apply(InternalHeaders.SIGNATURE));
     }
@@ -85,7 +86,10 @@ public record SignedCall(ClusterSecret secret, Stamp stamp, String body, String 
         return text(headers, "answer", signature, Integer.toString(status), digest(parts));
     }
 
-    /** A line for each part, none of which can hold a line end; what is absent differs from what is empty. */
+    /**
+     * The text to sign, with one line per part. No part can contain a newline, and an absent part differs from an empty
+     * one.
+     */
     private static String text(UnaryOperator<String> headers, String... parts) {
         StringBuilder text = new StringBuilder(512);
         for (String part : parts) {

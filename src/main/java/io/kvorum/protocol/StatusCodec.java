@@ -20,17 +20,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * How a node is, on the wire:
- *
+ * The wire format of a {@link NodeStatus}:
  * <pre>{"state":"up","version":"0.1.0","level":1,"epoch":4,"keys":1234,"diskUsedBytes":…,"diskFreeBytes":…,"memoryUsedBytes":…,
  * "memoryLimitBytes":…}</pre>
  *
- * <p>Other versions may leave members out and add some, so a reader takes what it knows.
+ * <p>Other versions may omit fields and add others, so the decoder takes the ones that it knows.
  */
 public final class StatusCodec {
     private StatusCodec() {}
 
-    /** The answer's body. */
     public static byte[] encode(NodeStatus status) {
         return JsonBytes.line(json -> {
             json.writeStringField("state", status.state());
@@ -66,7 +64,7 @@ public final class StatusCodec {
         });
     }
 
-    /** Adds {@code "voting":{"list","state","detail"}}, unless there is nothing to tell. */
+    /** Writes {@code "voting":{"list","state","detail"}}, or nothing for null. */
     public static void write(JsonGenerator json, VotingStatus votingOrNull) throws IOException {
         if (votingOrNull != null) {
             json.writeObjectFieldStart("voting");
@@ -77,7 +75,7 @@ public final class StatusCodec {
         }
     }
 
-    /** Adds {@code "clock":{"state","offsetMs","detail"}}, unless there is nothing to tell. */
+    /** Writes {@code "clock":{"state","offsetMs","detail"}}, or nothing for null. */
     public static void writeClock(JsonGenerator json, ClockStatus clockOrNull) throws IOException {
         if (clockOrNull != null) {
             json.writeObjectFieldStart("clock");
@@ -88,7 +86,7 @@ public final class StatusCodec {
         }
     }
 
-    /** Adds {@code "storage":{"engine","reserveBytes","tableBytes","recordBytes"}}, unless there is nothing to tell. */
+    /** Writes {@code "storage":{"engine","reserveBytes","tableBytes","recordBytes"}}, or nothing for null. */
     public static void writeStorage(JsonGenerator json, StorageStatus storageOrNull) throws IOException {
         if (storageOrNull != null) {
             json.writeObjectFieldStart("storage");
@@ -100,7 +98,7 @@ public final class StatusCodec {
         }
     }
 
-    /** Adds {@code "quotas":[{"prefix","percent","usedBytes","limitBytes","full"}]}, unless there is nothing to tell. */
+    /** Writes {@code "quotas":[{"prefix","percent","usedBytes","limitBytes","full"}]}, or nothing for null. */
     public static void writeQuotas(JsonGenerator json, List<QuotaStatus> quotasOrNull) throws IOException {
         if (quotasOrNull == null) {
             return;
@@ -118,7 +116,7 @@ public final class StatusCodec {
         json.writeEndArray();
     }
 
-    /** Adds {@code "oldFiles":{"checking","setAsideKeys","setAsideFiles"}}, unless there is nothing to tell. */
+    /** Writes {@code "oldFiles":{"checking","setAsideKeys","setAsideFiles"}}, or nothing for null. */
     public static void writeOldFiles(JsonGenerator json, OldFilesStatus oldFilesOrNull) throws IOException {
         if (oldFilesOrNull != null) {
             json.writeObjectFieldStart("oldFiles");
@@ -133,7 +131,7 @@ public final class StatusCodec {
         }
     }
 
-    /** Adds {@code "unreachable":["node3"]}, or null. */
+    /** Writes {@code "unreachable":["node3"]}, or that field as null. */
     public static void writeUnreachable(JsonGenerator json, List<String> idsOrNull) throws IOException {
         if (idsOrNull == null) {
             json.writeNullField("unreachable");
@@ -146,7 +144,7 @@ public final class StatusCodec {
         json.writeEndArray();
     }
 
-    /** Adds {@code "requests":{"read","write","batch"}}, or null. */
+    /** Writes {@code "requests":{"read","write","batch"}}, or that field as null. */
     public static void writeRequests(JsonGenerator json, ServedRequests requestsOrNull) throws IOException {
         json.writeFieldName("requests");
         if (requestsOrNull == null) {
@@ -157,9 +155,9 @@ public final class StatusCodec {
     }
 
     /**
-     * Reads an answer's body.
+     * Decodes a response body.
      *
-     * @throws MalformedRecordException when it is no JSON object, or tells neither state nor epoch
+     * @throws MalformedRecordException if the body is not a JSON object, or lacks the state or the epoch
      */
     public static NodeStatus decode(Buffer body) throws MalformedRecordException {
         JsonObject json = object(body);

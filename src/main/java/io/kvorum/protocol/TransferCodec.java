@@ -24,14 +24,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Key ranges on the wire. The request is one JSON object, with the cursor of the answer before but for the first:
- *
+ * The wire format of a transfer of key ranges, page by page. The request is one JSON object. Except for the first page,
+ * it has the cursor from the previous response:
  * <pre>{"node":"node4","members":"node1,node2,node3,node4","held":"","since":4,"cursor":"7-1"}</pre>
  *
- * <p>In a cluster that has had a move, {@code "keys"} names the ranges themselves.
+ * <p>In a cluster that has had a move, {@code "keys"} names the ranges explicitly.
  *
- * <p>The answer has one record a line, and a last line that tells how to go on:
- *
+ * <p>The response has one record per line, followed by a line with either the next cursor or the end of the transfer:
  * <pre>{"next":"7-2"}   or   {"end":true,"records":1234,"state":"whole"}</pre>
  */
 public final class TransferCodec {
@@ -60,14 +59,14 @@ public final class TransferCodec {
     private TransferCodec() {}
 
     /**
-     * A request as it came.
+     * A request for one page of a transfer.
      *
      * @param cursor null for the first page
      */
     public record Asked(TransferRequest request, String cursor) {}
 
     /**
-     * The request's body.
+     * Encodes the request body.
      *
      * @param cursor null for the first page
      */
@@ -87,9 +86,9 @@ public final class TransferCodec {
     }
 
     /**
-     * Reads a request's body.
+     * Decodes a request body.
      *
-     * @throws KvorumException INVALID_REQUEST when it is not such a request, or names more nodes than a cluster may have
+     * @throws KvorumException INVALID_REQUEST if the body is malformed, or names more nodes than a cluster may have
      */
     public static Asked decodeRequest(byte[] body) {
         JsonFields fields = REQUEST.read(body);
@@ -116,7 +115,10 @@ public final class TransferCodec {
         return sent == null ? 0 : sent;
     }
 
-    /** Rings will be made of them, which take memory for each: no more ids than a cluster may have. */
+    /**
+     * Parses a list of node ids. Its length is limited to the maximum cluster size, because the ring built from it
+     * takes memory for each id.
+     */
     private static RingMembers members(String joined) {
         if (joined == null || joined.isEmpty()) {
             return RingMembers.NONE;
@@ -132,9 +134,9 @@ public final class TransferCodec {
     }
 
     /**
-     * The whole body of an answer, its lines not copied but for their newlines.
+     * Encodes a page as the parts of the response body, without copying the records.
      *
-     * @param state what this node's records are worth
+     * @param state whether the receiver can rely on this node's records being complete
      */
     public static List<byte[]> encodePage(StorageMessages.Slice slice, TransferPage.State state) {
         byte[] newline = {'\n'};
@@ -154,9 +156,9 @@ public final class TransferCodec {
     }
 
     /**
-     * Reads the body of an answer.
+     * Decodes a response body.
      *
-     * @throws MalformedRecordException when a record is damaged, or the last line is not there
+     * @throws MalformedRecordException if a record is damaged, or the last line is missing
      */
     public static TransferPage decodePage(byte[] body) throws MalformedRecordException {
         List<Record> records = new ArrayList<>();
@@ -198,7 +200,7 @@ public final class TransferCodec {
         throw MalformedRecordException.content("the last line has no valid \"next\" or \"end\" field");
     }
 
-    /** The cursor goes back as it came; an escape can spell what UTF-8 cannot carry. */
+    /** Checks that the cursor can be sent back unchanged. A JSON escape can express text that UTF-8 cannot encode. */
     private static String sendable(String cursor) throws MalformedRecordException {
         try {
             return Utf8.requireEncodable(cursor);

@@ -27,29 +27,30 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The rows of {@link PeerCalls} about watches. A body is the JSON of a record of {@link io.kvorum.replication.watch.JournalMessages}.
- * Other versions may add members, so a reader takes what it knows.
+ * The rows of {@link PeerCalls} for watches. Each body is the JSON form of a record in
+ * {@link io.kvorum.replication.watch.JournalMessages}. Other versions may add fields, so the decoder ignores unknown
+ * ones.
  */
 public final class WatchCalls {
-    /** The prefixes of one call, all of whose characters are escaped. */
+    /** The maximum size of a request: enough for the prefixes of one call, with every character escaped. */
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Subscriptions to begin or renew. */
+    /** Begins or renews subscriptions to the peer's journal. */
     public static final PeerCall<Request, Reply> SUBSCRIBE =
             call("/internal/subscribe", Subscribe.class, Subscribed.class);
 
-    /** The long poll for changes. */
+    /** Long-polls for changes. */
     public static final PeerCall<Request, Reply> POLL = call("/internal/poll", Poll.class, Polled.class);
 
-    /** A page of the keys under a prefix. */
+    /** Gets a page of the keys under a prefix. */
     public static final PeerCall<Request, Reply> SWEEP = call("/internal/sweep", Sweep.class, Swept.class);
 
-    /** What a follower has missed. */
+    /** Gets the changes that a resuming follower has missed. */
     public static final PeerCall<Request, Reply> REPLAY = call("/internal/replay", Replay.class, Replayed.class);
 
     private WatchCalls() {}
 
-    /** Made at the first call, so that a node without watches does not load it. */
+    /** The holder of the mapper, which is created on first use so that a node without watches does not load it. */
     private static final class Json {
         static final ObjectMapper MAPPER = new ObjectMapper()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -58,10 +59,10 @@ public final class WatchCalls {
                 .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
     }
 
-    /** A {@link Reply} whose kind of answer is known. */
+    /** A {@link Reply} with a concrete answer type, which Jackson needs for decoding. */
     private record TypedReply<A extends Answer>(long journal, String held, A answer) {}
 
-    /** The row that carries this request. */
+    /** The call that carries this request. */
     public static PeerCall<Request, Reply> of(Request request) {
         if (request instanceof Subscribe) {
             return SUBSCRIBE;

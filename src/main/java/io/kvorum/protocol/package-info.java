@@ -1,24 +1,25 @@
 /**
- * What nodes say to each other over HTTP. {@link io.kvorum.protocol.PeerCalls} is the table of all questions. Each format is
- * written and read by one class, so that one who changes it sees both ends:
+ * The HTTP protocol between nodes. {@link io.kvorum.protocol.PeerCalls} is the table of all calls. Each format is
+ * encoded and decoded by one class, so that a change to it shows both ends:
  *
  * <ul>
- *   <li>{@link io.kvorum.protocol.ReplicateCodec}: {@code /internal/replicate}, records to keep
- *   <li>{@link io.kvorum.protocol.FetchCodec}: {@code /internal/fetch}, what the other has of some keys
- *   <li>{@link io.kvorum.protocol.DigestsCodec}: {@code /internal/digests}, what tells its records from those of another
- *   <li>{@code BucketDigestsCodec}: {@code /internal/bucket-digests}, the same for parts of sections
+ *   <li>{@link io.kvorum.protocol.ReplicateCodec}: {@code /internal/replicate}, records for a replica to store
+ *   <li>{@link io.kvorum.protocol.FetchCodec}: {@code /internal/fetch}, a replica's records of some keys
+ *   <li>{@link io.kvorum.protocol.DigestsCodec}: {@code /internal/digests}, the digests of the ring's sections, for
+ *       anti-entropy
+ *   <li>{@code BucketDigestsCodec}: {@code /internal/bucket-digests}, the digests of parts of sections
  *   <li>{@link io.kvorum.protocol.PurgeCodec}: {@code /internal/purge}, old tombstones to remove
  *   <li>{@link io.kvorum.protocol.ForwardCodec}: {@code /internal/coordinate}, a write for a replica to coordinate
- *   <li>{@link io.kvorum.protocol.TransferCodec}: {@code /internal/transfer}, key ranges that change hands
- *   <li>{@link io.kvorum.protocol.StatusCodec}: {@code /internal/status}, how the other is
+ *   <li>{@link io.kvorum.protocol.TransferCodec}: {@code /internal/transfer}, key ranges for a new replica
+ *   <li>{@link io.kvorum.protocol.StatusCodec}: {@code /internal/status}, a node's status
  *   <li>{@code PurgeStatusCodec}: {@code /internal/horizon}, how far a node has purged
- *   <li>{@code HintsCodec}: {@code /internal/hints}, which hints it keeps of a key
- *   <li>{@link io.kvorum.protocol.InternalHeaders}: what goes with every call
+ *   <li>{@code HintsCodec}: {@code /internal/hints}, the hints that a node keeps for a key
+ *   <li>{@link io.kvorum.protocol.InternalHeaders}: the headers of every call
  * </ul>
  *
- * <p>{@code peer} sends the requests and {@code http} answers them. Records and topologies have one encoding everywhere, in
- * {@code version} and {@code cluster}.
+ * <p>The {@code peer} package sends the requests, and {@code http} serves them. Records and topologies have the same
+ * encoding everywhere, which is defined in {@code version} and {@code cluster}.
  *
- * <p>Package rule: turns values into bytes and back; calls nobody. Stateless, so callable from any thread.
+ * <p>Package rule: turns values into bytes and back; makes no calls. Stateless, so callable from any thread.
  */
 package io.kvorum.protocol;
