@@ -14,7 +14,7 @@
  * </ul>
  *
  * <p>A <em>round</em> is one run of Paxos for a key, and its ballot is a {@link io.kvorum.version.HybridTimestamp}. A
- * <em>plain</em> write has no condition and is made without a round.
+ * <em>plain</em> write has no condition, and needs no round unless its key is reserved by a Paxos promise.
  *
  * <p>Sources: Preguiça et al., "Dotted Version Vectors" (2012); Kulkarni et al., "Logical Physical Clocks" (2014).
  *
