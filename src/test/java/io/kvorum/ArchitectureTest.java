@@ -28,8 +28,12 @@ import io.kvorum.ring.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -90,7 +94,12 @@ class ArchitectureTest {
             + "|java\\.util\\.random\\..*"
             + "|java\\.security\\.SecureRandom");
 
-    private static final String CLIENT_INTERNALS = "io.kvorum.client.*..";
+    private static final String CLIENT = "io.kvorum.client";
+    private static final String CLIENT_INTERNALS = CLIENT + ".*..";
+
+    private static final Pattern PACKAGE_LINE = Pattern.compile("^package ([\\w.]+);", Pattern.MULTILINE);
+    private static final Pattern IMPORT_LINE =
+            Pattern.compile("^import (?:static )?(io\\.kvorum[a-z0-9.]*)\\.[A-Z*]", Pattern.MULTILINE);
 
     private static final int LONGEST_METHOD = 60;
 
@@ -150,7 +159,67 @@ class ArchitectureTest {
         slices().matching("io.kvorum.(**)")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(resideInAPackage("io.kvorum.client"), resideInAPackage(CLIENT_INTERNALS))
+                .ignoreDependency(resideInAPackage(CLIENT), resideInAPackage(CLIENT_INTERNALS))
+                .check(CLASSES);
+    }
+
+    /** ArchUnit reads bytecode, which has no trace of an import for a Javadoc link or for a constant that the compiler inlined. */
+    @Test
+    void import_lines_form_no_cycle() throws IOException {
+        Map<String, Map<String, String>> imports = importsByPackage();
+        assertThat(imports).as("packages looked at").hasSizeGreaterThan(PACKAGES.size());
+        Set<String> acyclic = new HashSet<>();
+        for (String start : imports.keySet()) {
+            requireNoCycle(start, imports, new LinkedHashMap<>(), acyclic);
+        }
+    }
+
+    /** For each package, the other packages that it imports, each with one file that does so. */
+    private static Map<String, Map<String, String>> importsByPackage() throws IOException {
+        Map<String, Map<String, String>> imports = new TreeMap<>();
+        for (Path file : sources()) {
+            String text = Files.readString(file);
+            String from = PACKAGE_LINE
+                    .matcher(text)
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(1);
+            Map<String, String> imported = imports.computeIfAbsent(from, name -> new TreeMap<>());
+            IMPORT_LINE
+                    .matcher(text)
+                    .results()
+                    .map(line -> line.group(1))
+                    .filter(to -> !to.equals(from) && !(from.equals(CLIENT) && to.startsWith(CLIENT + ".")))
+                    .forEach(to -> imported.put(to, file.getFileName().toString()));
+        }
+        return imports;
+    }
+
+    /** Searches depth first. {@code path} maps each package on the way to the import by which the search left it. */
+    private static void requireNoCycle(
+            String from, Map<String, Map<String, String>> imports, Map<String, String> path, Set<String> acyclic) {
+        assertThat(path).as("imports that lead back to %s", from).doesNotContainKey(from);
+        if (acyclic.contains(from)) {
+            return;
+        }
+        imports.getOrDefault(from, Map.of()).forEach((to, file) -> {
+            path.put(from, file + " imports " + to);
+            requireNoCycle(to, imports, path, acyclic);
+        });
+        path.remove(from);
+        acyclic.add(from);
+    }
+
+    /** {@code StorageEngine.store()} is for reading: a change that bypassed the engine would be missing from the log. */
+    @Test
+    void only_the_storage_package_changes_a_store() {
+        Pattern changes = Pattern.compile("io\\.kvorum\\.storage\\.\\w+\\.\\w*Store\\.(put.*|merge.*|remove)");
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.kvorum.storage..")
+                .should()
+                .accessTargetWhere(callTo("a change of a store", changes))
                 .check(CLASSES);
     }
 
