@@ -17,6 +17,8 @@ import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.engine.Appended;
+import io.kvorum.storage.engine.Appender;
+import io.kvorum.storage.engine.Metadata;
 import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quota;
@@ -24,6 +26,7 @@ import io.kvorum.storage.quota.Quotas;
 import io.kvorum.storage.space.Ballast;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Build;
 import io.kvorum.version.Record;
@@ -46,6 +49,9 @@ public final class StorageService {
     private static final int EXPIRED_BYTES_AT_ONCE = 1 << 20;
 
     private final StorageEngine engine;
+    private final Store store;
+    private final Appender appender;
+    private final Metadata metadata;
     private final Prefetcher prefetcher;
     private final Clock clock;
     private final StoreWalks walks;
@@ -62,11 +68,14 @@ public final class StorageService {
             StorageEngine engine, Retention retention, StoragePorts ports, ScanLimits limits, Ballast ballast) {
         this.ballast = ballast;
         this.engine = engine;
+        this.store = engine.store();
+        this.appender = engine.appender();
+        this.metadata = engine.metadata();
         this.clock = ports.clock();
-        this.prefetcher = engine.store().prefetcher();
-        this.walks = new StoreWalks(engine.store()::walk, false, limits.pageRecords(), clock);
-        this.reservedWalks = new StoreWalks(engine.store()::walk, true, limits.pageRecords(), clock);
-        this.digestScans = new DigestScans(engine.store()::walk, limits.digestSlices(), clock, ports.scheduler());
+        this.prefetcher = store.prefetcher();
+        this.walks = new StoreWalks(store::walk, false, limits.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(store::walk, true, limits.pageRecords(), clock);
+        this.digestScans = new DigestScans(store::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new TombstoneGuard(engine, retention, clock);
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
@@ -101,22 +110,22 @@ public final class StorageService {
 
     /** Whether recovery had to leave records out. */
     public boolean lostRecords() {
-        return engine.metadata().lostRecords();
+        return metadata.lostRecords();
     }
 
     /** Returns the build that is running. */
     public Build build() {
-        return engine.metadata().build();
+        return metadata.build();
     }
 
     /** Returns the data directory's format level. */
     public int level() {
-        return engine.metadata().level();
+        return metadata.level();
     }
 
     /** Returns the number of keys that hold a value. Callable from any thread. */
     public int keyCount() {
-        return engine.store().liveKeys();
+        return store.liveKeys();
     }
 
     /** Bytes that count against {@link #recordMemoryLimit}. Callable from any thread. */
@@ -158,7 +167,7 @@ public final class StorageService {
 
     /** Whether the store holds no records at all, not even tombstones. */
     public boolean isEmpty() {
-        return engine.store().size() == 0;
+        return store.size() == 0;
     }
 
     /**
@@ -179,16 +188,14 @@ public final class StorageService {
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
                 .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
-                .on(StorageMessages.Merge.class, merge -> merge(merge.records(), engine.appender()::merge))
+                .on(StorageMessages.Merge.class, merge -> merge(merge.records(), appender::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
-                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), engine.appender()::receive))
+                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), appender::receive))
                 .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
                 .on(StorageMessages.SaveFile.class, this::save)
                 .on(StorageMessages.NextReserved.class, this::reserved)
-                .on(
-                        StorageMessages.RaiseLevel.class,
-                        raise -> future(done -> engine.metadata().raise(raise.level(), done)))
-                .on(StorageMessages.ForgetLoss.class, forget -> future(engine.metadata()::forgetLoss))
+                .on(StorageMessages.RaiseLevel.class, raise -> future(done -> metadata.raise(raise.level(), done)))
+                .on(StorageMessages.ForgetLoss.class, forget -> future(metadata::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
                 .on(StorageMessages.NextSlice.class, walks::next)
                 .on(StorageMessages.NextExpired.class, this::nextExpired)
@@ -196,9 +203,7 @@ public final class StorageService {
                 .on(
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
-                .on(
-                        StorageMessages.GetDigests.class,
-                        get -> digestScans.advance(prefetcher::digests, engine.store()::digests))
+                .on(StorageMessages.GetDigests.class, get -> digestScans.advance(prefetcher::digests, store::digests))
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(
@@ -213,12 +218,9 @@ public final class StorageService {
                         check -> Future.succeededFuture(engine.capacity().checkRoom(check.downMembers())))
                 .on(
                         StorageMessages.GetPurgeHorizon.class,
-                        get -> Future.succeededFuture(
-                                engine.metadata().purgeFiles().horizon()))
+                        get -> Future.succeededFuture(metadata.purgeFiles().horizon()))
                 .on(StorageMessages.InheritPurgeHorizon.class, inherit -> old.inherit(inherit.horizon()))
-                .on(
-                        StorageMessages.SetAside.class,
-                        aside -> future(done -> engine.metadata().setAside(aside.records(), done)))
+                .on(StorageMessages.SetAside.class, aside -> future(done -> metadata.setAside(aside.records(), done)))
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
     }
@@ -233,25 +235,18 @@ public final class StorageService {
     }
 
     private Future<Appended> write(StorageMessages.Write write) {
-        return Future.succeededFuture(engine.appender()
-                .write(
-                        write.key(),
-                        write.value(),
-                        write.context(),
-                        write.attributes(),
-                        write.expiry(),
-                        write.window()));
+        return Future.succeededFuture(appender.write(
+                write.key(), write.value(), write.context(), write.attributes(), write.expiry(), write.window()));
     }
 
     private Future<Appended> changeExpiry(StorageMessages.ChangeExpiry change) {
-        return Future.succeededFuture(engine.appender()
-                .changeExpiry(
-                        change.key(),
-                        change.value(),
-                        change.attributes(),
-                        change.repeated(),
-                        change.context(),
-                        change.expiry()));
+        return Future.succeededFuture(appender.changeExpiry(
+                change.key(),
+                change.value(),
+                change.attributes(),
+                change.repeated(),
+                change.context(),
+                change.expiry()));
     }
 
     private Future<Appended> unlessAbandoned(StorageMessages.UnlessAbandoned guarded) {
@@ -311,13 +306,12 @@ public final class StorageService {
         List<byte[]> lines = new ArrayList<>();
         List<RecordDigest> digests = new ArrayList<>();
         long[] bytes = new long[1];
-        String cursor = engine.store()
-                .expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
-                    lines.add(record.line());
-                    digests.add(record.digest());
-                    bytes[0] += record.length();
-                    return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
-                });
+        String cursor = store.expired(next.kind(), next.cursor(), next.untilMillis(), next.wanted(), record -> {
+            lines.add(record.line());
+            digests.add(record.digest());
+            bytes[0] += record.length();
+            return lines.size() < EXPIRED_AT_ONCE && bytes[0] < EXPIRED_BYTES_AT_ONCE;
+        });
         return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
 
@@ -329,14 +323,13 @@ public final class StorageService {
 
     private Future<KeyPage> page(KeysRequest asked) {
         Promise<KeyPage> listed = Promise.promise();
-        Supplier<KeyPage> list = engine.store()
-                .list(
-                        asked.prefix(),
-                        asked.directory(),
-                        asked.after(),
-                        asked.maxKeys(),
-                        asked.maxBytes(),
-                        engine.nowMillis());
+        Supplier<KeyPage> list = store.list(
+                asked.prefix(),
+                asked.directory(),
+                asked.after(),
+                asked.maxKeys(),
+                asked.maxBytes(),
+                engine.nowMillis());
         engine.lists().run(list, listed::complete);
         return listed.future();
     }
@@ -372,13 +365,13 @@ public final class StorageService {
             int at = i;
             if (failures.get(at) == null) {
                 // The outcome is known by now, so the callback runs immediately.
-                engine.appender().whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
+                appender.whenDurable(sequences[at], failure -> failures.set(at, (KvorumException) failure));
             }
         }
     }
 
     private Future<Void> durable(long sequence) {
-        return future(done -> engine.appender().whenDurable(sequence, done));
+        return future(done -> appender.whenDurable(sequence, done));
     }
 
     private Future<Void> snapshot() {
@@ -411,7 +404,7 @@ public final class StorageService {
     }
 
     private Future<Void> save(StorageMessages.SaveFile file) {
-        return future(done -> engine.metadata().replaceFile(file.name(), file.content(), done));
+        return future(done -> metadata.replaceFile(file.name(), file.content(), done));
     }
 
     private Future<Void> renewActor() {
@@ -424,14 +417,14 @@ public final class StorageService {
     }
 
     private StorageMessages.Stats stats() {
-        return new StorageMessages.Stats(engine.store().liveKeys());
+        return new StorageMessages.Stats(store.liveKeys());
     }
 
     /** Adapts an engine operation, which calls back with its failure or with null, to a future. */
     private static Future<Void> future(Consumer<Consumer<Throwable>> operation) {
-        Promise<Void> expired = Promise.promise();
-        operation.accept(failure -> expired.complete(null, failure));
-        return expired.future();
+        Promise<Void> done = Promise.promise();
+        operation.accept(failure -> done.complete(null, failure));
+        return done.future();
     }
 
     /** Makes pending writes durable, takes a final snapshot, and writes the clean-shutdown marker. */
