@@ -58,42 +58,6 @@ public record StorageSettings(
         }
     }
 
-    /** With the records in memory. */
-    public StorageSettings(
-            String nodeId,
-            String clusterName,
-            Build build,
-            ConflictPolicy policy,
-            FsyncPolicy fsync,
-            long fsyncIntervalMillis,
-            long segmentBytes,
-            int spaceBytes,
-            int batchRecords,
-            long batchBytes,
-            int maxSiblings,
-            long maxSkewMillis,
-            long diskReserveBytes,
-            MemorySettings memory,
-            boolean salvage) {
-        this(
-                nodeId,
-                clusterName,
-                build,
-                policy,
-                fsync,
-                fsyncIntervalMillis,
-                segmentBytes,
-                spaceBytes,
-                batchRecords,
-                batchBytes,
-                maxSiblings,
-                maxSkewMillis,
-                diskReserveBytes,
-                memory,
-                salvage,
-                EngineType.MEMORY);
-    }
-
     /** The same with another engine. */
     public StorageSettings with(EngineType other) {
         return new StorageSettings(

@@ -3,6 +3,7 @@ package io.kvorum.bench;
 import io.kvorum.port.Disk;
 import io.kvorum.runtime.FileDisk;
 import io.kvorum.runtime.SystemClock;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
@@ -109,7 +110,8 @@ public class StorageBenchmark {
                 10_000,
                 0,
                 new MemorySettings(Long.MAX_VALUE, 0, 0),
-                false);
+                false,
+                EngineType.MEMORY);
     }
 
     @TearDown

@@ -1,5 +1,6 @@
 package io.kvorum.released;
 
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
@@ -61,7 +62,8 @@ final class MemoryStore implements StorageListener {
                 10_000,
                 0,
                 new MemorySettings(Long.MAX_VALUE, 0, 0),
-                false);
+                false,
+                EngineType.MEMORY);
     }
 
     private static void fail(Throwable cause) {

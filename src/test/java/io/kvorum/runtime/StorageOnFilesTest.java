@@ -3,6 +3,7 @@ package io.kvorum.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
@@ -47,7 +48,8 @@ class StorageOnFilesTest {
             10_000,
             0,
             new MemorySettings(Long.MAX_VALUE, 0, 0),
-            false);
+            false,
+            EngineType.MEMORY);
 
     @TempDir
     Path directory;

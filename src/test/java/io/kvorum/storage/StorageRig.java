@@ -99,7 +99,8 @@ public final class StorageRig implements StorageListener {
                 10_000,
                 reserve,
                 memory,
-                salvage);
+                salvage,
+                EngineType.MEMORY);
     }
 
     /** With space for many batches, so that most are written over it. */

@@ -226,7 +226,8 @@ public final class SimNode {
                 usual.maxSkewMillis(),
                 usual.diskReserveBytes(),
                 memory(),
-                salvage);
+                salvage,
+                EngineType.MEMORY);
     }
 
     /** From its next start on the node has this memory; with null, as much as the others. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.Journal;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageRig;
@@ -312,7 +313,8 @@ class StorageEngineTest {
                 10_000,
                 0,
                 new MemorySettings(Long.MAX_VALUE, 0, 0),
-                false);
+                false,
+                EngineType.MEMORY);
         StorageRig many =
                 StorageRig.start(new FaultyDisk(), siblings, new Journal()).opened();
         for (int i = 0; i < 4; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.Journal;
 import io.kvorum.storage.StorageException.Kind;
 import io.kvorum.storage.StorageRig;
@@ -42,7 +43,8 @@ class RaisedDirectoryTest {
             TODAY.maxSkewMillis(),
             TODAY.diskReserveBytes(),
             TODAY.memory(),
-            false);
+            false,
+            EngineType.MEMORY);
 
     private static String content(StorageRig rig, String file) {
         return new String(StorageRig.withoutSpace(rig.disk).get(file), UTF_8);

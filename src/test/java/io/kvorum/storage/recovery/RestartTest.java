@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.fast.Checksum;
+import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.Journal;
 import io.kvorum.storage.StorageException;
@@ -53,7 +54,8 @@ class RestartTest {
                 10_000,
                 0,
                 new MemorySettings(Long.MAX_VALUE, 0, 0),
-                false);
+                false,
+                EngineType.MEMORY);
     }
 
     @Test
