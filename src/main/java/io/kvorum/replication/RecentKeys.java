@@ -4,14 +4,16 @@ import io.kvorum.port.Clock;
 import io.kvorum.ring.KeyHash;
 import java.util.concurrent.TimeUnit;
 
-/** Remembers in constant space when something last happened to a key. Keys share slots, so one may seem more recent than it is. */
+/**
+ * A constant-size table of when each key was last noted. Keys share slots, so a key may seem more recent than it is.
+ */
 public final class RecentKeys {
     private static final int SLOTS = 1 << 14;
 
     private final Clock clock;
     private final long originNanos;
 
-    /** Nanoseconds since the origin, or 0 for never. Null until a key is noted. */
+    /** For each slot, the nanoseconds since the origin, or 0 for never. Null until a key is noted. */
     private long[] noted;
 
     public RecentKeys(Clock clock) {

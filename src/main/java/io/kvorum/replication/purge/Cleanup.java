@@ -27,17 +27,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Removes the records of keys that a change of members gave to other nodes, so that a node that gets help has room again. A
- * record goes when each replica in force has answered that it has it on disk, or something that supersedes it; what one lacks is
- * sent to it first.
+ * Removes the records of keys that a change of members gave to other nodes, so that adding a node frees space on the
+ * existing ones. A record is removed once each current replica has confirmed that it has the record on disk, or a
+ * record that supersedes it. A replica that lacks the record is sent it first.
  *
- * <p>Two nodes that go by different member lists could each take the other for the one that keeps a record. But nodes that
- * speak with each other know the same list before they answer, and nothing is removed by a list that is not in force any more.
+ * <p>Two nodes with different member lists could each assume that the other keeps a record. That cannot happen: nodes
+ * that talk to each other agree on the list before they respond, and no record is removed under a list that is no
+ * longer current.
  *
  * <p>Used on the coordinator's loop.
  */
 public final class Cleanup implements TopologyListener {
-    /** Long enough for a new replica to have begun to receive its keys. */
+    /** The delay before the first scan, long enough for a new replica to have begun receiving its keys. */
     static final long FIRST_MILLIS = 10_000;
 
     static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -52,9 +53,11 @@ public final class Cleanup implements TopologyListener {
     private PacedWalk walk;
 
     /**
-     * @param records leads over this node's records
-     * @param remove takes a record out of this node's storage unless it has changed; yields whether it did
-     * @param layout the one in force
+     * Creates the service, which does nothing before {@link #start}.
+     *
+     * @param records scans this node's records
+     * @param remove removes a record from this node's storage unless it has changed, and yields whether it did
+     * @param layout the current layout
      */
     public Cleanup(
             ReplicationSettings settings,
@@ -69,12 +72,11 @@ public final class Cleanup implements TopologyListener {
         this.layout = layout;
     }
 
-    /** Begins to look for such records; to be called once. A restart may have brought some back. */
+    /** Schedules the first scan, because a restart may have brought removed records back. Called once. */
     public void start() {
         later();
     }
 
-    /** Removes nothing more. */
     public void stop() {
         next.cancel();
         if (walk != null) {
@@ -95,8 +97,8 @@ public final class Cleanup implements TopologyListener {
 
     private void begin() {
         Ring now = layout.get().ring();
-        // One that has left keeps what it has: it may be asked for it, and come back. During a move the node
-        // may be a next replica, and the end of the move begins a walk.
+        // A node that has left keeps its records, because it may be asked for them, or rejoin. During a move this node
+        // may be a replica in the next layout, and the end of the move triggers a new scan.
         if (!layout.get().isMoving()
                 && now.nodes().contains(settings.self())
                 && now.nodes().size() > now.placement().n()) {
@@ -105,7 +107,7 @@ public final class Cleanup implements TopologyListener {
         }
     }
 
-    /** One walk over all records, by one ring. */
+    /** One scan over the records that a given ring assigns to other nodes. */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
         private final ReadRepair repair = new ReadRepair(settings, ports);
@@ -156,13 +158,14 @@ public final class Cleanup implements TopologyListener {
         }
 
         private void failed(String node, Throwable failure, PacedWalk.Part part) {
-            // One that refuses this record may take others.
+            // A node that refuses this record, or is full, may still accept other records, so it does not count as
+            // failed.
             if (ReplicaFailures.mayPass(failure) && !ReplicaFailures.isFull(failure)) {
                 part.failed(node);
             }
         }
 
-        /** Completes when the node has on disk what this one holds. */
+        /** Completes when the given node has this node's record on disk, or a record that supersedes it. */
         private Future<Void> handOver(Replicas.Held own, String node, PacedWalk.Part part) {
             long until = ports.nanosIn(settings.peerTimeoutMillis());
             return ports.replicas().fetch(node, own.record().key(), own, until).compose(theirs -> {
@@ -194,7 +197,8 @@ public final class Cleanup implements TopologyListener {
             if (removed > 0) {
                 ports.listener().cleanedUp(removed);
             }
-            // Some may be left, and others may come yet: nodes that missed a change send what they kept for this one.
+            // Scan again later. Some records may be left, and more may arrive as hints from nodes that missed a change
+            // of members.
             delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
             later();
         }

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Has {@link TombstonePurge} remove tombstones as early as is safe while this node, or one of its quotas, is short of room. A cache may
- * stay at its quota for good, so a quota shortens the retention only of its own keys. Used on the coordinator's loop.
+ * Makes {@link TombstonePurge} remove tombstones as early as is safe while this node, or one of its quotas, is short of
+ * space. A cache may stay at its quota permanently, so a quota shortens the retention only of its own keys. Used on the
+ * coordinator's loop.
  */
 final class EarlyPurge {
     private final ReplicationSettings settings;

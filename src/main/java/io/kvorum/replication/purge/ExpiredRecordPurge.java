@@ -23,15 +23,16 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Removes the records of values that have ended, soon after that and also while a member is down. Sessions and caches would fill the
- * memory otherwise: each would leave a tombstone.
+ * Removes the records of expired values soon after their expiry, even while a member is down. Otherwise each expired
+ * session or cache entry would leave a tombstone, and these would fill the memory.
  *
- * <p>A record must stay only while something that it replaced may come back from a replica that missed the writes. Who replaces what
- * would have lasted longer remembers that in the record. An acknowledged write is on W replicas, so of any N - W + 1 one has had it and
- * what replaced it: when these say together that nothing is left to remember, the record goes. Each node removes its own. One that has
- * nothing of the key says as much as one that has a record which may go.
+ * <p>An expired record is needed only while a value that it replaced may come back from a replica that missed the
+ * writes. A write that replaces a longer-lived value notes that in the record. An acknowledged write is on W replicas,
+ * so among any N - W + 1 replicas, one has seen both that write and its replacement. The record is therefore removed
+ * when the merged responses of that many replicas show that it is no longer needed. A replica with no record of the key
+ * counts like a replica whose record may be removed. Each node removes only its own copy.
  *
- * <p>Other records go as tombstones do, see {@link TombstonePurge}. Used on the coordinator's loop.
+ * <p>Other records are removed like tombstones; see {@link TombstonePurge}. Used on the coordinator's loop.
  */
 public final class ExpiredRecordPurge {
     static final long EVERY_MILLIS = 10_000;
@@ -43,13 +44,14 @@ public final class ExpiredRecordPurge {
     private final Supplier<Layout> layout;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
-    /** Records that the last walk found and had to leave. Read by scrapes of the metrics. */
     private volatile long waiting;
 
     /**
-     * @param ended leads over those of this node's records that nobody has to know of after a time, in milliseconds since 1970
-     * @param forget takes a record out of this node's storage unless it has changed; yields whether it did
-     * @param layout the one in force
+     * Creates the service, which does nothing before {@link #start}.
+     *
+     * @param ended scans this node's records that are no longer needed at a given time, in milliseconds since 1970
+     * @param forget removes a record from this node's storage unless it has changed, and yields whether it did
+     * @param layout the current layout
      */
     public ExpiredRecordPurge(
             ReplicationSettings settings,
@@ -64,12 +66,11 @@ public final class ExpiredRecordPurge {
         this.layout = layout;
     }
 
-    /** Begins to look for such records; to be called once. */
+    /** Schedules the next scan. Callers outside this class call it once. */
     public void start() {
         next = ports.scheduler().after(EVERY_MILLIS, this::begin);
     }
 
-    /** Removes nothing more. */
     public void stop() {
         next.cancel();
         if (walk != null) {
@@ -77,15 +78,15 @@ public final class ExpiredRecordPurge {
         }
     }
 
-    /** Records that have ended and could not go yet, when they were last looked at. Callable from any thread. */
+    /** The number of expired records that the last scan could not remove yet. Callable from any thread. */
     public long waiting() {
         return waiting;
     }
 
     private void begin() {
         if (!layout.get().ring().nodes().contains(settings.self())) {
-            // A node that has left keeps what it has.
-            // No write updates its copies, so each walk would ask about the same ones.
+            // A node that has left keeps its records. No write updates its copies, so every scan would ask about the
+            // same ones.
             waiting = 0;
             start();
             return;
@@ -95,7 +96,7 @@ public final class ExpiredRecordPurge {
         walk.start();
     }
 
-    /** One walk over all of them, by one ring. */
+    /** One scan over the expired records, under one ring. */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
         private final QuorumSpec spec;
@@ -140,7 +141,7 @@ public final class ExpiredRecordPurge {
             });
         }
 
-        /** Yields whether the record is gone. */
+        /** Removes the record if the responses allow it, and yields whether it was removed. */
         private Future<Boolean> decide(ReadTally tally, Replicas.Held own) {
             if (tally.verdict() != Verdict.MET || isDone() || !ports.clock().isConfirmed()) {
                 return Future.succeededFuture(false);
@@ -155,17 +156,20 @@ public final class ExpiredRecordPurge {
                     }
                 });
             }
-            // Once all replicas know for how long it is needed, none comes to it again before that.
+            // Tell all replicas how long the record is needed, so that their scans skip it until then.
             plan.stale().forEach(node -> repair.send(node, plan.merged()));
             return Future.succeededFuture(false);
         }
 
         @Override
         public void giveUp(Set<String> nodes) {
-            // Nobody is said to have failed: what is left now has its turn with the next walk.
+            // This visitor reports no failed nodes. The next scan retries the records that are left.
         }
 
-        /** During a move the next replicas may hold what nobody asks them about. */
+        /**
+         * Ends the scan when the ring changes or a move is in progress. During a move, the replicas of the next layout
+         * may hold records that this scan does not ask about.
+         */
         @Override
         public boolean isDone() {
             return layout.get().ring() != by || layout.get().isMoving();

@@ -7,8 +7,9 @@ import io.kvorum.storage.table.Expired;
 import java.util.function.BooleanSupplier;
 
 /**
- * Frees values, or receipts, once they have expired by every clock. A tombstone keeps the dot, timestamp and promise until the record is
- * purged. The node asks nobody, so this works while members are down. Used on the coordinator's loop.
+ * A periodic sweep that frees values, or receipts, once they have expired by every node's clock. A tombstone keeps the
+ * dot, timestamp and promise until the record is purged. The sweep asks no other node, so it works while members are
+ * down. Used on the coordinator's loop.
  */
 final class ExpiredValueSweep {
     private static final long REST_MILLIS = 2;
@@ -23,8 +24,11 @@ final class ExpiredValueSweep {
     private boolean stopped;
 
     /**
+     * Creates the sweep for one kind of expired data.
+     *
      * @param delayMillis how long a record must have been due by every clock
-     * @param enabled whether all members know that such a tombstone wins over the value, and this node knows the time
+     * @param enabled whether all members know that such a tombstone wins over its value, and this node's clock is
+     *     confirmed
      */
     ExpiredValueSweep(
             Expired kind,
@@ -41,12 +45,11 @@ final class ExpiredValueSweep {
         this.storage = storage;
     }
 
-    /** Begins to look for such values; to be called once. */
+    /** Schedules the next sweep. Callers outside this class call it once. */
     void start() {
         later(ExpiredRecordPurge.EVERY_MILLIS, null);
     }
 
-    /** Frees nothing more. */
     void stop() {
         stopped = true;
         next.cancel();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** What the members have answered in one step of a purge: a boolean for each key, or nothing. */
+/** The members' responses in one step of a purge. Each member returns a boolean for each key, or nothing. */
 final class PurgeAnswers {
     private final Ring ring;
     private final Map<String, List<Boolean>> byNode = new HashMap<>();
@@ -19,7 +19,7 @@ final class PurgeAnswers {
         this.ring = ring;
     }
 
-    /** Asks every member, and tells the walk of those that gave no answer. */
+    /** Asks every member, and reports those that returned nothing to the scan as failed. */
     static Future<PurgeAnswers> askAll(Ring ring, PacedWalk.Part part, Function<String, Future<List<Boolean>>> ask) {
         PurgeAnswers answers = new PurgeAnswers(ring);
         List<Future<?>> calls = new ArrayList<>();
@@ -39,7 +39,7 @@ final class PurgeAnswers {
         return byNode.size() == ring.nodes().size();
     }
 
-    /** Those to which every member has said yes. */
+    /** The items to which every member has said yes. */
     <T> List<T> agreed(List<T> asked) {
         return IntStream.range(0, areComplete() ? asked.size() : 0)
                 .filter(at -> byNode.values().stream().allMatch(answer -> answer.get(at)))
@@ -47,7 +47,10 @@ final class PurgeAnswers {
                 .toList();
     }
 
-    /** Several nodes may purge a key at once. It counts for the one whose call removed it from its first replica. */
+    /**
+     * The number of keys whose removal counts for this node. Several nodes may purge a key at once, so the key counts
+     * for the node whose request removed it from its first replica.
+     */
     int removed(List<String> keys) {
         int removed = 0;
         for (int at = 0; at < keys.size(); at++) {

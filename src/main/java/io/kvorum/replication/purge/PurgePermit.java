@@ -6,19 +6,26 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Keeps one walk from asking for a purge while a member may be on old files. That purge would fail anyway. But the attempt raises the
- * horizons of the other members, which then look as if they had purged what they have merely lost.
+ * A gate that keeps one scan from requesting a purge while a member may be running on old files. Such a purge would
+ * fail anyway. But the attempt would raise the purge horizons of the other members, which would then appear to have
+ * purged values that they have merely lost.
  */
 final class PurgePermit {
     private final Supplier<Future<List<String>>> verifyMembers;
     private boolean isGranted;
 
-    /** @param verifyMembers see {@code PurgeStatuses.verifyAndInheritAge} */
+    /**
+     * Creates a permit that is not granted yet.
+     *
+     * @param verifyMembers yields the members that may be running on old files
+     */
     PurgePermit(Supplier<Future<List<String>>> verifyMembers) {
         this.verifyMembers = verifyMembers;
     }
 
-    /** Runs the purge once all members have been verified. Until then, tells the walk which have not. */
+    /**
+     * Runs the purge if all members have been verified. Otherwise reports the unverified members to the scan as failed.
+     */
     Future<?> whenGranted(PacedWalk.Part part, Supplier<Future<?>> purge) {
         if (isGranted) {
             return purge.get();

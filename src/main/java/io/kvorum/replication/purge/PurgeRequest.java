@@ -4,19 +4,19 @@ import io.kvorum.version.RecordDigest;
 import java.util.List;
 
 /**
- * What a node is asked of tombstones that have been kept long enough; see {@link TombstonePurge}. Answered with a list of
- * booleans, one for each; or with nothing while something older may be under way to the node, and when it keeps its tombstones
- * for ever.
+ * A request to a member about tombstones that have been kept long enough; see {@link TombstonePurge}. The response has
+ * a boolean for each tombstone. It is null while an older record may be in transit to the member, and if the member
+ * keeps its tombstones forever.
  *
- * @param remove whether to remove them. The answer then tells which ones this call has removed. Otherwise it tells of which keys the node
- *     holds nothing else, neither on disk nor on its way there
+ * @param remove whether to remove the tombstones. If true, the response says which ones this request removed. If false,
+ *     it says for which keys the member holds nothing else, neither on disk nor waiting to be written
  */
 public record PurgeRequest(List<Tombstone> tombstones, boolean remove) {
     /**
-     * A tombstone.
+     * The identity of one tombstone.
      *
-     * @param digest of the record
-     * @param millis when the key was deleted, since 1970
+     * @param digest the digest of the tombstone's record
+     * @param millis when the key was deleted, in milliseconds since 1970
      */
     public record Tombstone(String key, RecordDigest digest, long millis) {}
 

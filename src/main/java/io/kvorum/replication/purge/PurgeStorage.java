@@ -7,21 +7,21 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** This node's records, as repair sees them. */
+/** This node's storage, as the purges use it. */
 public interface PurgeStorage {
-    /** Shows this node's records; see {@link RecordWalk}. */
+    /** Yields a page of this node's records; see {@link RecordWalk}. */
     Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor);
 
-    /** Shows those that hold no value and were written before, in milliseconds since 1970. */
+    /** Scans the records that hold no value and were written before the given time, in milliseconds since 1970. */
     RecordWalk tombstones(long deletedBefore);
 
-    /** Shows those of a kind that were due at this time, in milliseconds since 1970. */
+    /** Scans the records of one kind that were due at the given time, in milliseconds since 1970. */
     RecordWalk expired(Expired kind, long untilMillis);
 
-    /** Removes a record unless it has changed; yields whether it did. */
+    /** Removes a record that other nodes have taken over, unless it has changed. Yields whether it was removed. */
     Future<Boolean> remove(Replicas.Held held);
 
-    /** Removes a record that nobody has to know of any more, unless it has changed; yields whether it did. */
+    /** Removes an expired record that is no longer needed, unless it has changed. Yields whether it was removed. */
     Future<Boolean> forget(Replicas.Held held);
 
     /** Removes tombstones, or says whether they may be removed. */
@@ -33,6 +33,11 @@ public interface PurgeStorage {
     /** See {@link ReservedRecords#dropExpiredValues}. */
     Future<String> dropExpiredValues(Expired kind, long untilMillis, String from);
 
-    /** See {@link io.kvorum.storage.engine.Capacity#checkRoom}. */
+    /**
+     * Yields the key prefixes whose tombstones should be purged early: those of nearly full quotas, or the empty prefix
+     * if memory or disk is nearly full.
+     *
+     * @param downMembers the members that prevent a purge. Refusals for lack of space name them until the next call
+     */
     Future<List<String>> checkRoom(List<String> downMembers);
 }

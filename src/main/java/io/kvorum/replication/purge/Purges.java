@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 /** The entry to this package: all background work that removes records. */
 public final class Purges implements Subsystem {
-    /** {@link ExpiredRecordPurge} removes most plain records whole, which needs no write, so it gets the first turn. */
+    /** Lets {@link ExpiredRecordPurge} go first, because it removes most plain records whole, which needs no write. */
     private static final long PLAIN_SWEEP_DELAY_MILLIS = ExpiredRecordPurge.EVERY_MILLIS * 3 / 2;
 
     private final Host host;
@@ -87,8 +87,8 @@ public final class Purges implements Subsystem {
         BooleanSupplier anyKey = () -> host.members().levels().isReached(Level.RETRYABLE_WRITES)
                 && ports.clock().isConfirmed();
         BooleanSupplier reserved = () -> anyKey.getAsBoolean() || reservedKeys.mayRemove();
-        // Receipts stay for the longest request by every clock. A sweep waits for twice the skew, and once is enough
-        // here.
+        // Receipts must stay for the maximum duration of a request, by every clock. A sweep already waits for the
+        // maximum skew, and half of that is enough here.
         long receiptsDelay = retention.longestRequestMillis() - retention.timelyMillis();
         return List.of(
                 new ExpiredValueSweep(Expired.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),
@@ -123,7 +123,10 @@ public final class Purges implements Subsystem {
         earlyPurge.stop();
     }
 
-    /** Answers a member, this node included, as {@link PurgeRequest} says. */
+    /**
+     * Serves a {@link PurgeRequest} from any member, including this node. Objects for keys whose value a hint may still
+     * deliver.
+     */
     public Future<List<Boolean>> purge(PurgeRequest request) {
         return oldFiles.advance()
                 .ifWitnessed(
@@ -139,7 +142,7 @@ public final class Purges implements Subsystem {
                 .toList();
     }
 
-    /** Answers a member as {@link ReservedPurgeRequest} says. */
+    /** Serves a {@link ReservedPurgeRequest} from another member. */
     public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
         return reservedKeys.answer(request);
     }

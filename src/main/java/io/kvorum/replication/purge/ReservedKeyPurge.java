@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Frees the memory of reserved keys soon after they have expired or were deleted. Idempotency keys and a lock for each order would
- * fill a node long before {@link TombstonePurge} comes to them. Used on the coordinator's loop.
+ * Removes reserved keys soon after they have expired or were deleted. Otherwise idempotency keys, or a lock for each
+ * order, would fill a node long before {@link TombstonePurge} reaches them. Used on the coordinator's loop.
  */
 final class ReservedKeyPurge {
-    /** Floors are whole seconds, so that one walk seldom has to write the floor more than once. */
+    /** Promise floors are whole seconds, so that one scan seldom has to write the floor more than once. */
     private static final long FLOOR_STEP_MILLIS = 1_000;
 
     private final ReplicationSettings settings;
@@ -41,8 +41,8 @@ final class ReservedKeyPurge {
     }
 
     /**
-     * Whether the cluster has the level for it, and this node knows the time. Where siblings are kept, promises mean nothing, and such
-     * keys go as all others do.
+     * Whether the cluster's level allows this purge, and this node's clock is confirmed. A cluster that keeps siblings
+     * does not use promises, and removes such keys like all others.
      */
     boolean mayRemove() {
         return settings.policy() == ConflictPolicy.LWW
@@ -50,12 +50,15 @@ final class ReservedKeyPurge {
                 && ports.clock().isConfirmed();
     }
 
-    /** Not while the voters change or key ranges are on their way here: a node that nobody asked could hand an old value over. */
+    /**
+     * Whether a purge is safe now. It is not while the voters change or key ranges are being transferred to this node,
+     * because a node that was not asked could then hand over an old value.
+     */
     private boolean mayPurge() {
         return mayRemove() && host.paxos().gate().isAtRest() && host.transfer().isAtRest();
     }
 
-    /** Answers a member, this node included, as {@link ReservedPurgeRequest} says. */
+    /** Serves a {@link ReservedPurgeRequest} from any member, including this node. */
     Future<List<Boolean>> answer(ReservedPurgeRequest request) {
         return mayPurge()
                 ? oldFiles.advance()
@@ -74,14 +77,13 @@ final class ReservedKeyPurge {
                         .orElseGet(Future::succeededFuture);
     }
 
-    /** Begins to look for such keys, unless tombstones are kept for ever; to be called once. */
+    /** Schedules the next scan, unless tombstones are kept forever. Callers outside this class call it once. */
     void start() {
         if (settings.retention().isLimited()) {
             next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::begin);
         }
     }
 
-    /** Removes nothing more. */
     void stop() {
         next.cancel();
         if (walk != null) {
@@ -90,7 +92,7 @@ final class ReservedKeyPurge {
     }
 
     private void begin() {
-        // A member whose clock is behind by all that is allowed must still accept the floor.
+        // A member whose clock is behind by the maximum skew must still accept the floor.
         long behind = settings.retention().forgettableMillis(ports.clock().wallMillis());
 
         long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
@@ -98,7 +100,10 @@ final class ReservedKeyPurge {
         walk.start();
     }
 
-    /** One walk over all such keys, by one ring. Every node walks: the first to come to a key removes it for all. */
+    /**
+     * One scan over the unused reserved keys, under one ring. Every node scans, and the first node to reach a key
+     * removes it from all members.
+     */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
         private final PurgePermit permit = new PurgePermit(oldFiles.statuses()::verifyAndInheritAge);
@@ -131,7 +136,10 @@ final class ReservedKeyPurge {
             });
         }
 
-        /** No higher than these keys need: a floor that a wrong clock had raised would push all later rounds into the future. */
+        /**
+         * The lowest floor that covers these keys. It is not taken from the clock, because a floor that a wrong clock
+         * had raised would push all later ballots into the future.
+         */
         private long floorAbove(List<Replicas.Held> records) {
             long latest = records.stream()
                     .mapToLong(
@@ -149,7 +157,10 @@ final class ReservedKeyPurge {
                     .onSuccess(answers -> ports.listener().purged(answers.removed(agreed)));
         }
 
-        /** A member that objects has mostly missed the last write, and nobody may read the key again to mend that. */
+        /**
+         * Repairs the keys to whose removal a member objected. That member has usually missed the last write, and the
+         * key may never be read again, so read repair would not help.
+         */
         private Future<?> repair(List<String> keys, Set<String> agreed) {
             return Future.join(keys.stream()
                     .filter(key -> !agreed.contains(key))

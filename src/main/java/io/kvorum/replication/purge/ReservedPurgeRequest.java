@@ -3,11 +3,13 @@ package io.kvorum.replication.purge;
 import java.util.List;
 
 /**
- * What a member is asked in the purge of reserved keys; see {@link ReservedKeyPurge}. The member first raises its promise floor. It
- * answers with a boolean for each key, or with nothing when it cannot take part at present.
+ * A request to a member in the purge of reserved keys; see {@link ReservedKeyPurge}. The member first raises its
+ * promise floor. Its response has a boolean for each key, or is null if the member cannot take part at present.
  *
- * @param floorMillis the promise floor, since 1970; only keys that have been unused since then may go
- * @param remove whether to remove the keys. The answer then tells which ones this call has removed, and otherwise which may go
+ * @param floorMillis the promise floor, in milliseconds since 1970. Only keys that have been unused since then may be
+ *     removed
+ * @param remove whether to remove the keys. If true, the response says which keys this request removed. If false, it
+ *     says which keys may be removed
  */
 public record ReservedPurgeRequest(long floorMillis, List<String> keys, boolean remove) {
     public ReservedPurgeRequest {

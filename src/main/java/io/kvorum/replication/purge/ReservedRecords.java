@@ -14,9 +14,9 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The storage's part in {@link ExpiredValueSweep} and {@link ReservedKeyPurge}. Used on the storage loop. */
+/** The storage's side of {@link ExpiredValueSweep} and {@link ReservedKeyPurge}. Used on the storage loop. */
 public final class ReservedRecords {
-    /** Values that are dropped in one go: a millisecond or two. */
+    /** The number of values that one call drops, which takes a millisecond or two. */
     private static final int AT_ONCE = 128;
 
     private final StorageEngine engine;
@@ -32,11 +32,11 @@ public final class ReservedRecords {
     }
 
     /**
-     * Replaces some of the values that had expired at this time by tombstones. These are logged: a reader may have been told that the
-     * value is gone, so no crash may bring it back.
+     * Replaces some of the values that had expired at the given time by tombstones. The tombstones are logged: a reader
+     * may have been told that the value is gone, so no crash may bring it back.
      *
-     * @param from null at first, and then what the call before yielded
-     * @return yields where to go on, or null when that was all, once the tombstones are on disk
+     * @param from null for the first call, and afterwards the cursor that the previous call yielded
+     * @return yields the cursor, or null after the last value, once the tombstones are on disk
      */
     public Future<String> dropExpiredValues(Expired kind, long untilMillis, String from) {
         List<Record> tombstones = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class ReservedRecords {
         return durable.future();
     }
 
-    /** Answers as {@link ReservedPurgeRequest} says. */
+    /** Serves a {@link ReservedPurgeRequest}. */
     public Future<List<Boolean>> purge(ReservedPurgeRequest request) {
         if (engine.metadata().level() < Level.PROMISE_FLOOR.number()
                 || !retention.isLimited()

@@ -28,12 +28,14 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Removes old tombstones. Refuses to for a while after a start, and after this node replaced something by an old record or
- * removed what others have taken over: whoever read the former state here may still be passing it on, and only the tombstone
- * tells that it was deleted. Used on the storage loop.
+ * The storage's side of {@link TombstonePurge}: decides whether this node may remove a tombstone, and removes it.
+ *
+ * <p>The guard refuses all purges for a while after a start, after an old record has replaced a key's state, and after
+ * the removal of records that other nodes have taken over. A node that read the previous state here may still be
+ * passing it on, and only the tombstone shows that the key was deleted. Used on the storage loop.
  */
 public final class TombstoneGuard {
-    /** The horizon rises in such steps, so that one walk seldom has to write it twice. */
+    /** The purge horizon rises in steps of at most this size, so that one scan seldom has to write it twice. */
     private static final long HORIZON_STEP_MILLIS = 10_000;
 
     private final StorageEngine engine;
@@ -42,12 +44,12 @@ public final class TombstoneGuard {
 
     /** Keys whose value was replaced here much later than the timestamp of its replacement says. */
     private final RecentKeys replacedLate;
-    /** When something was last replaced or removed of which others may still be passing on the former state. */
+    /** When this node last replaced or removed a state that other nodes may still be passing on. */
     private long changedNanos;
-    /** Whether the records that were removed because others have taken them over are in no file any more. */
+    /** Whether the records that were removed because other nodes took them over are gone from all files. */
     private BooleanSupplier givenAreGone = () -> true;
 
-    /** Whether tombstones wait for a snapshot without what was given away. */
+    /** Whether a purge is waiting for a snapshot without the records that other nodes took over. */
     private boolean snapshotWanted;
 
     public TombstoneGuard(StorageEngine engine, Retention retention, Clock clock) {
@@ -58,7 +60,7 @@ public final class TombstoneGuard {
         if (retention.isLimited()) {
             engine.appender().beforeCommit(this::noteLateWrites);
         }
-        // What this node did before it started is not known.
+        // Assume a recent change, because what this node did before its start is unknown.
         changed();
     }
 
@@ -80,7 +82,10 @@ public final class TombstoneGuard {
         }
     }
 
-    /** Whether this node has replaced no value of a key for so long, given the time of the key's last write. */
+    /**
+     * Whether this node has replaced no value of the key during the last {@code forMillis}, given the time of the key's
+     * last write.
+     */
     private boolean isQuiet(String key, long writtenMillis, long forMillis) {
         return clock.wallMillis() - writtenMillis >= retention.timelyMillis() + forMillis
                 && !replacedLate.wasNotedWithin(key, forMillis);
@@ -95,25 +100,26 @@ public final class TombstoneGuard {
         return engine.metadata().level() >= Level.RETRYABLE_WRITES.number();
     }
 
-    /** Merges a record of another node. */
+    /** Merges a record from another node, and delays purges if an old record replaces this node's state of the key. */
     public Appended merge(Record record, Function<Record, Appended> into) {
-        // Where nothing was held nobody can have fetched what the record supersedes. A record without writes, such as
-        // the announcement of a repeat, has no age and supersedes nothing.
+        // If this node held nothing, no node can have fetched from it what the record supersedes. A record without
+        // writes, such as the announcement of a repeat, has no age and supersedes nothing.
         boolean replaces = record.versioned().wasWritten()
                 && retention.isOld(record, clock.wallMillis())
                 && (engine.appender().isPending(record.key()) || engine.find(record.key()) != null);
         Appended appended = into.apply(record);
         if (replaces && appended.sequence() != 0) {
-            // Until then the former state is what others read here.
+            // Until the record is durable, other nodes still read the previous state here.
             engine.appender().whenDurable(appended.sequence(), failure -> changed());
         }
         return appended;
     }
 
     /**
-     * Merges what a node offers that has left: nobody asked it before the tombstones of its old records were removed.
+     * Merges a record from a node that has left, but only if its values are recent. That node was not asked before the
+     * tombstones of its old records were purged.
      *
-     * @throws KvorumException INVALID_REQUEST when the record holds an old value
+     * @throws KvorumException INVALID_REQUEST if the record holds an old value
      */
     public Appended mergeYoung(Record record) {
         long purged = engine.metadata().purgeFiles().horizon().tombstonesMillis();
@@ -128,7 +134,7 @@ public final class TombstoneGuard {
         return engine.appender().merge(record);
     }
 
-    /** Removes a record that others have taken, unless it has changed; says whether it did. */
+    /** Removes a record that other nodes have taken over, unless it has changed. Returns whether it was removed. */
     public boolean giveAway(String key, RecordDigest digest) {
         boolean gone = engine.remove(key, digest);
         if (gone) {
@@ -139,8 +145,8 @@ public final class TombstoneGuard {
     }
 
     /**
-     * Takes a snapshot when one is due, or when tombstones wait for it. To ask for these begins none: all members are asked at the same
-     * moment, and would write all that they hold together.
+     * Takes a snapshot if one is due, or if a purge is waiting for one. A purge request does not start the snapshot
+     * itself, because all members get the request at the same moment, and would all write their whole data at once.
      */
     public void snapshot(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
         if (snapshotWanted && awaitsSnapshot()) {
@@ -150,7 +156,7 @@ public final class TombstoneGuard {
         }
     }
 
-    /** Answers as {@link PurgeRequest} says. */
+    /** Serves a {@link PurgeRequest}. */
     public Future<List<Boolean>> purge(PurgeRequest request) {
         if (request.remove() || !keepsHorizon()) {
             return Future.succeededFuture(answers(request));
@@ -168,7 +174,10 @@ public final class TombstoneGuard {
                 : raiseHorizon(latest.getAsLong()).map(answers);
     }
 
-    /** A tombstone that goes early may be that of a reserved key, and the promise floor must then stand in for its promise. */
+    /**
+     * Raises the purge horizon above the time of a delete. For an early purge it raises the promise floor too, because
+     * the tombstone may belong to a reserved key, whose promise the floor must then replace.
+     */
     private Future<Void> raiseHorizon(long deletedMillis) {
         long step = Math.max(1, Math.min(HORIZON_STEP_MILLIS, retention.longestRequestMillis()));
         long horizon = (deletedMillis / step + 1) * step;
@@ -180,7 +189,10 @@ public final class TombstoneGuard {
                         done -> engine.acceptor().raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
     }
 
-    /** Adopts another node's horizon. Below the level that has its file, it is written when the level rises. */
+    /**
+     * Adopts another node's purge horizon. Below the level that introduced the horizon's file, the horizon is saved
+     * when the level rises.
+     */
     public Future<Void> inherit(PurgeHorizon horizon) {
         engine.metadata().purgeFiles().inherit(horizon);
         return keepsHorizon()
@@ -188,7 +200,10 @@ public final class TombstoneGuard {
                 : Future.succeededFuture();
     }
 
-    /** The node that asks decides whether tombstones go early. This one checks that it is safe. */
+    /**
+     * Whether a tombstone is old enough for a regular or an early purge. The requesting node decides whether to purge
+     * early, and this node checks that doing so is safe.
+     */
     private boolean isOldEnough(String key, long deletedMillis) {
         return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
                 || (keepsHorizon() && isQuiet(key, deletedMillis, retention.underWayMillis()));
@@ -211,8 +226,9 @@ public final class TombstoneGuard {
     }
 
     /**
-     * Whether a purge has to wait for the next snapshot, which is asked for then. A start after a crash would bring back what was given
-     * away, and its tombstone, which only others got, must be there then.
+     * Whether a purge must wait for the next snapshot, which this call then requests. Until that snapshot, a restart
+     * after a crash would bring back the records that other nodes took over. If such a key has been deleted since, only
+     * the other nodes have its tombstone, which must still exist then.
      */
     boolean awaitsSnapshot() {
         snapshotWanted = !givenAreGone.getAsBoolean();

@@ -21,20 +21,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Removes tombstones that have been kept long enough, from all members at once: a node that still held what one of them
- * superseded would bring it back. So it goes only when every member has answered that it holds this tombstone of the key, or
- * nothing, and that nothing older can be under way to it. A member that is silent keeps all tombstones in place.
+ * Removes tombstones that have been kept long enough, from all members at once. A node that still held a value which a
+ * tombstone superseded would bring that value back. So a tombstone is removed only when every member has responded that
+ * it holds this tombstone or nothing for the key, and that no older record can be in transit to it. One unresponsive
+ * member keeps all tombstones in place.
  *
- * <p>Who does not hold the tombstone need not get it: nothing is left that it would have to supersede. So a removal that
- * reached only some members is finished by the next walk, and does no harm meanwhile.
+ * <p>A member that lacks the tombstone does not need to get it, because no value is left for the tombstone to
+ * supersede. So a removal that reached only some members does no harm, and the next scan finishes it.
  *
- * <p>A node that is short of room asks for its tombstones early; see {@link EarlyPurge}.
+ * <p>A node that is short of space purges its tombstones early; see {@link EarlyPurge}.
  *
  * <p>Used on the coordinator's loop.
  */
 public final class TombstonePurge {
     private static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
-    /** Walks while a tombstone becomes old enough: none stays much longer than it has to. */
+    /** The minimum number of scans per retention period, so that no tombstone stays much longer than it must. */
     private static final int WALKS = 10;
 
     private final ReplicationSettings settings;
@@ -46,21 +47,23 @@ public final class TombstonePurge {
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
     private int walks;
-    /** Those without whom the last walk removed nothing. */
+    /** The unresponsive members that blocked the last scan. */
     private Set<String> lastSilent = Set.of();
 
-    /** Leads to every member, this node included. */
+    /** Sends a request to any member, including this node. */
     @FunctionalInterface
     public interface Nodes {
-        /** Yields what {@link PurgeRequest} says. */
+        /** Yields the response that {@link PurgeRequest} describes. */
         Future<List<Boolean>> purge(String node, PurgeRequest request, long deadlineNanos);
     }
 
     /**
-     * @param tombstones leads over those of this node's records that hold no value and were written before a time, in milliseconds
-     *     since 1970
-     * @param verifyMembers see {@code PurgeStatuses.verifyAndInheritAge}
-     * @param layout the one in force
+     * Creates the service, which does nothing before {@link #start}.
+     *
+     * @param tombstones scans this node's records that hold no value and were written before a given time, in
+     *     milliseconds since 1970
+     * @param verifyMembers yields the members that may be running on old files
+     * @param layout the current layout
      */
     TombstonePurge(
             ReplicationSettings settings,
@@ -77,14 +80,13 @@ public final class TombstonePurge {
         this.layout = layout;
     }
 
-    /** Begins to look for old tombstones, unless they are kept for ever; to be called once. */
+    /** Schedules the first scan, unless tombstones are kept forever. Called once. */
     public void start() {
         if (settings.retention().isLimited()) {
             later(false);
         }
     }
 
-    /** Removes nothing more. */
     public void stop() {
         next.cancel();
         if (walk != null) {
@@ -109,7 +111,10 @@ public final class TombstonePurge {
         walk.start();
     }
 
-    /** A key's replicas take turns, so that not all ask for the same, and each of them comes to what the others lack. */
+    /**
+     * Whether this node handles the key in this scan. A key's replicas take turns, so that they do not all request the
+     * same purge, and each eventually reaches the tombstones that the others lack.
+     */
     private boolean hasTurn(Ring ring, String key, int turn) {
         List<String> replicas = ring.replicas(key).nodes();
         return !replicas.isEmpty() && replicas.get(turn % replicas.size()).equals(settings.self());
@@ -120,16 +125,16 @@ public final class TombstonePurge {
             ports.listener().purgeEnded(visit.removed, visit.silent);
         }
         lastSilent = visit.silent;
-        // A member that does not answer has usually just received an old record.
+        // Retry soon after a blocked scan. A member that does not respond has usually just received an old record.
         later(visit.isDone());
     }
 
-    /** A walk, not yet started, that purges these tombstones by another retention. */
+    /** Creates a scan, not yet started, that purges the given tombstones under a different retention. */
     PacedWalk walkOf(RecordWalk records, Predicate<String> wanted, Retention retention, Runnable ended) {
         return new PacedWalk(ports, records, new Visit(layout.get().ring(), retention, wanted, visit -> ended.run()));
     }
 
-    /** One walk over all tombstones, by one ring. */
+    /** One scan over the tombstones, under one ring. */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
         private final Retention retention;
@@ -146,7 +151,9 @@ public final class TombstonePurge {
             this.whenEnded = whenEnded;
         }
 
-        /** Whether all who have to agree are still those who are asked. During a move, joining nodes hold records too. */
+        /**
+         * Whether the ring still names all the nodes that must agree. During a move, joining nodes hold records too.
+         */
         private boolean isInForce() {
             return layout.get().ring() == by && !layout.get().isMoving();
         }
@@ -189,7 +196,7 @@ public final class TombstonePurge {
             return PurgeAnswers.askAll(by, part, node -> nodes.purge(node, request, until));
         }
 
-        /** Without them no tombstone can go. */
+        /** Ends the scan, because no tombstone can be removed without these members. */
         @Override
         public void giveUp(Set<String> failed) {
             silent.addAll(failed);

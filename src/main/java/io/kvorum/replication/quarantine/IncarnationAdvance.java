@@ -9,14 +9,16 @@ import io.vertx.core.Future;
 import java.util.function.Supplier;
 
 /**
- * Advances this node's incarnation every few seconds while its log grows. The members remember it, and so recognize a copy of the files
- * that was taken while the node ran. Used on the coordinator's loop.
+ * Advances this node's incarnation every few seconds while its log grows. The members remember the incarnation, and so
+ * recognize a copy of the files that was taken while the node ran. Used on the coordinator's loop.
  */
 public final class IncarnationAdvance {
-    /** While {@link #isWitnessed}, every member recognizes files that lack a write of at least this age. */
+    /** While {@link #isWitnessed} holds, every member recognizes files that lack a write of at least this age. */
     public static final long LAG_MILLIS = 5_000;
 
-    /** Each advance rewrites a small file. Two pings must fit into the rest of the lag. */
+    /**
+     * The interval between advances, each of which rewrites a small file. Two pings must fit into the rest of the lag.
+     */
     private static final long EVERY_MILLIS = 3_000;
 
     private final ReplicationPorts ports;
@@ -25,12 +27,15 @@ public final class IncarnationAdvance {
     private Scheduler.Cancellable next = () -> {};
     private boolean stopped;
 
-    /** The last commit before the present incarnation, and when that was still the last one. */
+    /**
+     * The last commit before the current incarnation. {@code coveredNanos} is the latest time at which that was still
+     * the log's last commit.
+     */
     private long coveredCommit;
 
     private long coveredNanos;
 
-    /** The same time for the latest incarnation that all members know. */
+    /** The value of {@code coveredNanos} for the latest incarnation that all members know. */
     private long witnessedNanos;
 
     IncarnationAdvance(ReplicationPorts ports, Members members, OldFiles.Storage storage) {
@@ -53,15 +58,18 @@ public final class IncarnationAdvance {
         next.cancel();
     }
 
-    /** Older versions would take each advance for a restart. */
+    /**
+     * Whether there are other members, and all understand advances. Older versions would mistake each advance for a
+     * restart.
+     */
     private boolean isEnabled() {
         return members.levels().levels().own().requires() >= Level.RETRYABLE_WRITES.number()
                 && members.membership().topology().members().size() > 1;
     }
 
     /**
-     * Takes part in a purge once this node's disk says how far the others have advanced. Yields null instead unless they know the same
-     * of this node.
+     * Runs a step of a purge once this node has saved the other members' incarnations. Yields null instead, unless all
+     * members know a recent incarnation of this node.
      */
     public <T> Future<T> ifWitnessed(Supplier<Future<T>> purge) {
         return members.incarnationMonitor()

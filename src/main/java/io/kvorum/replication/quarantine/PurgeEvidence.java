@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides what becomes of the values of one record from old files, by what the key's other replicas say.
+ * The responses of a key's other replicas about one record from old files, and the verdict on each of its values.
  *
- * <p>A <em>witness</em> is a replica that has lost nothing. Any N - W + 1 witnesses include one that took each acknowledged write. So if
- * that many lack a value, it has either been deleted and purged, or was never acknowledged by W replicas.
+ * <p>A <em>witness</em> is a replica that has lost no data. For each acknowledged write, any N - W + 1 witnesses
+ * include one that accepted it. So if that many witnesses lack a value, the value was either deleted and purged, or
+ * never acknowledged by W replicas.
  */
 final class PurgeEvidence {
     private final PurgeHorizon ownHorizon;
@@ -31,15 +32,22 @@ final class PurgeEvidence {
     enum Verdict {
         /** No purge can have removed the value. */
         KEEP,
-        /** The value may have been purged, but too many replicas have lost data for anybody ever to tell. */
+        /** The value may have been purged, but too many replicas have lost data for that ever to be decided. */
         KEEP_IN_DOUBT,
-        /** A replica that has not answered yet may hold the value. */
+        /** A replica that has not responded yet may hold the value. */
         WAIT,
-        /** The value was purged, or never reached a majority. The two look the same, so it must not be destroyed. */
+        /**
+         * The value was purged, or never reached a majority. The two cases look the same, so the value must not be
+         * destroyed.
+         */
         SET_ASIDE
     }
 
-    /** @param otherReplicas how many replicas the key has besides this node */
+    /**
+     * Begins with no responses.
+     *
+     * @param otherReplicas how many replicas the key has besides this node
+     */
     PurgeEvidence(Versioned own, PurgeHorizon ownHorizon, ConflictPolicy policy, QuorumSpec spec, int otherReplicas) {
         this.merged = own;
         this.ownHorizon = ownHorizon;
@@ -48,19 +56,19 @@ final class PurgeEvidence {
         this.witnessesNeeded = Math.min(spec.n() - Math.min(spec.w(), spec.majority()) + 1, otherReplicas);
     }
 
-    /** A witness holds this record, or none. */
+    /** Adds the response of a witness, which holds the given record or none. */
     void witnessed(PurgeHorizon horizon, Record theirsOrNull) {
         witnesses++;
         horizons.add(horizon);
         held(theirsOrNull);
     }
 
-    /** A replica has lost data, and cannot tell what it held. What it remembers of purges still holds. */
+    /** Adds a replica that has lost data, and cannot tell what it held. Its purge horizon is still valid. */
     void abstained(PurgeHorizon horizon) {
         horizons.add(horizon);
     }
 
-    /** A replica holds this record. If it holds none, that proves nothing. */
+    /** Adds a replica's record without counting the replica as a witness, so a null record proves nothing. */
     void held(Record theirsOrNull) {
         if (theirsOrNull != null) {
             theirValues.addAll(theirsOrNull.versioned().values());
@@ -68,7 +76,7 @@ final class PurgeEvidence {
         }
     }
 
-    /** A replica is silent, or will know more later. */
+    /** Adds a replica that has not responded, or that will know more later. */
     void await(String node) {
         awaited.add(node);
     }
@@ -77,13 +85,13 @@ final class PurgeEvidence {
         return awaited;
     }
 
-    /** The record together with all answers. */
+    /** This node's record, merged with all responses. */
     Versioned merged() {
         return merged;
     }
 
     Verdict verdict(Sibling value) {
-        // A purge leaves behind neither the value nor an earlier one.
+        // A purge leaves behind neither the value nor an earlier one, so a replica with such a value disproves a purge.
         if (theirValues.stream().anyMatch(theirs -> theirs.timestamp().compareTo(value.timestamp()) <= 0)) {
             return Verdict.KEEP;
         }

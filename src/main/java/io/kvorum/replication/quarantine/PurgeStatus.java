@@ -4,15 +4,18 @@ import io.kvorum.storage.metadata.PurgeHorizon;
 import java.util.Set;
 
 /**
- * What a node tells others about its purges, and about how far its records can be trusted.
+ * A node's report of how far it has purged, and of how far its records can be trusted.
  *
- * @param awaited the sources without which the node cannot finish receiving its ranges
+ * @param awaited the sources without which the node cannot finish receiving its key ranges
  */
 public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited) {
-    /** Stands for a member whose version has no horizon. It is a witness for the keys that it serves, and is not awaited for others. */
+    /**
+     * The status assumed for a member whose version has no purge horizon. Such a member is a witness for the keys that
+     * it serves, and is not awaited for other keys.
+     */
     static final PurgeStatus UNKNOWN = new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of());
 
-    /** What it means that the node has no record of a key. */
+    /** The state of the node's data, which determines what it means if the node has no record of a key. */
     public enum State {
         /** The node holds all its ranges. */
         COMPLETE,
@@ -20,7 +23,9 @@ public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited
         RECEIVING,
         /** The node has lost data, and is receiving its ranges again. */
         REBUILDING,
-        /** The node has not heard every member since its start, and one of them may know that its files are old. */
+        /**
+         * The node has not heard from every member since its start, and one of them may know that its files are old.
+         */
         UNVERIFIED,
         /** The node is checking its old files. */
         QUARANTINED

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tells this node's {@link PurgeStatus}, and asks for those of the other nodes. Used on the coordinator's loop. */
+/**
+ * Reports this node's {@link PurgeStatus}, and requests the statuses of the other members. Used on the coordinator's
+ * loop.
+ */
 public final class PurgeStatuses {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
@@ -26,7 +29,7 @@ public final class PurgeStatuses {
         this.host = host;
     }
 
-    /** Yields null until some member has told this node whether its files are old. */
+    /** Yields this node's status, or null until some member has told this node whether its files are old. */
     public Future<PurgeStatus> own() {
         return host.storage().purgeHorizon().map(horizon -> {
             State state = ownState();
@@ -54,7 +57,7 @@ public final class PurgeStatuses {
         return isReceiving ? State.RECEIVING : State.COMPLETE;
     }
 
-    /** Yields the statuses of the other members by their ids, without those of members that told none. Never fails. */
+    /** Yields the statuses of the other members by their ids, omitting members that reported none. Never fails. */
     Future<Map<String, PurgeStatus>> ofOthers() {
         Map<String, PurgeStatus> statuses = new TreeMap<>();
         List<Future<PurgeStatus>> calls = host.members().membership().topology().members().stream()
@@ -79,7 +82,10 @@ public final class PurgeStatuses {
         });
     }
 
-    /** Yields the members, this node included, that may be on old files or do not say. Never fails. */
+    /**
+     * Yields the members, including this node, that may be running on old files or did not report a status. If there
+     * are none, this node also inherits the cluster's age from the other members. Never fails.
+     */
     public Future<List<String>> verifyAndInheritAge() {
         return ofOthers().map(others -> {
             List<String> unverified = host.members().membership().topology().memberIds().stream()
@@ -92,7 +98,10 @@ public final class PurgeStatuses {
         });
     }
 
-    /** A founder that started late, or a node that joined under version 0.5.0, has not inherited when its cluster began. */
+    /**
+     * Adopts the earliest time at which any member says that the cluster began. A founder that started late, or a node
+     * that joined under version 0.5.0, has not inherited that time.
+     */
     private void inheritAge(Collection<PurgeStatus> others) {
         others.stream()
                 .filter(status -> !status.equals(PurgeStatus.UNKNOWN))
@@ -109,7 +118,10 @@ public final class PurgeStatuses {
         return stateOrNull != null && stateOrNull != State.UNVERIFIED && stateOrNull != State.QUARANTINED;
     }
 
-    /** Adopts the horizon of a node that has given its records. One that has left may be too old a version to be asked. */
+    /**
+     * Adopts the purge horizon of a node whose records this node has received, and completes when the horizon is on
+     * disk. A source that has left is skipped if it does not respond, because its version may be too old to be asked.
+     */
     public Future<Void> inheritHorizon(Member source) {
         if (!settings.retention().isLimited()) {
             return Future.succeededFuture();

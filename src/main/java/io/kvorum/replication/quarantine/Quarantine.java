@@ -28,9 +28,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks the records of a node that has started on old files, before it serves or spreads any. A value that the other replicas seem to
- * have purged ({@link PurgeEvidence}) is saved in a file, and then replaced by a tombstone. After a crash the check begins again. Used
- * on the coordinator's loop.
+ * The check of the records of a node that has started on old files, before the node serves or spreads any of them. A
+ * value that the other replicas appear to have purged ({@link PurgeEvidence}) is saved in a file, and then replaced by
+ * a tombstone. After a crash the check starts over. Used on the coordinator's loop.
  */
 final class Quarantine implements PacedWalk.Visitor {
     private static final long RETRY_MILLIS = 1_000;
@@ -44,10 +44,13 @@ final class Quarantine implements PacedWalk.Visitor {
     private PacedWalk walk;
     private boolean stopped;
 
-    /** The ring by which the walk began. */
+    /** The ring at the start of the scan. */
     private Ring ring;
 
-    /** The horizon of the old files themselves. The range transfer that runs beside the check raises this node's. */
+    /**
+     * The purge horizon of the old files themselves. It is read early, because the range transfer that runs beside the
+     * check raises this node's horizon.
+     */
     private Future<PurgeHorizon> horizonOfFiles;
 
     /** Records that were set aside, and whose values have not been replaced yet. */
@@ -114,8 +117,9 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     /**
-     * The member list is as old as the files, and by it this node may be the only replica of its keys. A list that names nobody else is
-     * replaced when a member calls, and is known to be old if it lacks the node that has found the files out.
+     * Brings the member list up to date. The list is as old as the files, and may show this node as the only replica of
+     * its keys. A list that names no other node is replaced when a member calls. Until then it is known to be out of
+     * date if it lacks the node that reported the files as old.
      */
     private Future<?> learnMembers() {
         Topology topology = members.membership().topology();
@@ -153,7 +157,10 @@ final class Quarantine implements PacedWalk.Visitor {
                 .onFailure(failure -> part.failed(settings.self()));
     }
 
-    /** The check cannot do without these nodes, so the walk keeps trying. They in turn may wait for members that are down. */
+    /**
+     * Only reports the nodes that the check is waiting for. The check cannot do without them, so the scan keeps trying.
+     * They may in turn be waiting for members that are down, which are reported too.
+     */
     @Override
     public void giveUp(Set<String> nodes) {
         Set<String> awaited = new TreeSet<>(nodes);
@@ -166,7 +173,10 @@ final class Quarantine implements PacedWalk.Visitor {
         }
     }
 
-    /** A check that began as a precaution ends as soon as a member vouches for the files. */
+    /**
+     * Whether the quarantine is over. A check that began as a precaution ends as soon as a member vouches for the
+     * files.
+     */
     @Override
     public boolean isDone() {
         return !members.incarnationMonitor().incarnations().isQuarantined();
@@ -185,7 +195,7 @@ final class Quarantine implements PacedWalk.Visitor {
         }
     }
 
-    /** The check of some records, by one layout. */
+    /** The check of one batch of records, under one layout. */
     private final class Check {
         private final Layout by;
         private final PurgeHorizon ownHorizon;
@@ -212,7 +222,10 @@ final class Quarantine implements PacedWalk.Visitor {
             });
         }
 
-        /** A batch that the storage refuses is checked again, and must not be appended to the file each time. */
+        /**
+         * Saves the values that are set aside, and then stores the replacements. A batch that the storage refuses is
+         * checked again, and must not be appended to the file each time.
+         */
         private Future<Void> apply() {
             List<Record> unsaved =
                     setAside.stream().filter(record -> !saved.contains(record)).toList();
@@ -251,7 +264,7 @@ final class Quarantine implements PacedWalk.Visitor {
             return (ports.clock().isConfirmed() ? state.shownAt(expired) : state).values();
         }
 
-        /** Adds a replica's answer to the evidence; fails if the replica is awaited. */
+        /** Adds a replica's response to the evidence. Fails if the check must wait for that replica. */
         private Future<?> ask(String node, Replicas.Held own, PurgeEvidence evidence) {
             PurgeStatus status = witnesses.statuses().get(node);
             if (status == null) {
@@ -316,7 +329,8 @@ final class Quarantine implements PacedWalk.Visitor {
                 setAside.add(Record.of(own.key(), Versioned.of(merged.context(), purged, merged.attributes())));
             }
             Versioned kept = merged.withoutValues(purged::contains);
-            // The range transfer would bring a later write too, but that may have expired and be gone by then.
+            // Store a later write from another replica too. The range transfer would also bring that write, but it may
+            // have expired and been purged by then.
             if (!kept.siblings().containsAll(own.versioned().values())) {
                 replacements.add(Record.of(own.key(), kept));
             }

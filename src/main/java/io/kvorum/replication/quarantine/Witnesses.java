@@ -5,16 +5,16 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Decides what each replica's answer is worth to a node on old files.
+ * The rules for how much each replica's response proves to a node on old files.
  *
  * @param self the node on old files
  * @param members the ids of all members
- * @param statuses of the other members that have told theirs
+ * @param statuses the statuses of the other members that have reported one
  */
 record Witnesses(String self, Collection<String> members, Map<String, PurgeStatus> statuses) {
-    /** What it means that a replica lacks a value. */
+    /** What it means if a replica lacks a value. */
     enum Role {
-        /** The replica would have the value if it had ever taken it, unless it was deleted. */
+        /** If the replica had ever accepted the value, it would still have it, unless the value was deleted. */
         WITNESS,
         /** The replica may have lost the value, and cannot get it back before the check has ended. */
         ABSTAINS,
@@ -32,8 +32,9 @@ record Witnesses(String self, Collection<String> members, Map<String, PurgeStatu
     }
 
     /**
-     * The role of a replica that refuses reads of the key because it is still receiving it. Waiting for a replica that waits for nodes
-     * on old files would be a deadlock. Such a replica has what all other nodes hold, so it is a witness unless one of them lost data.
+     * The role of a replica that refuses reads of the key because it is still receiving the key. Waiting for a replica
+     * that itself waits for nodes on old files would be a deadlock. Such a replica has everything that all other nodes
+     * hold, so it is a witness unless one of those nodes has lost data.
      */
     Role whileReceiving(String node) {
         PurgeStatus status = statuses.get(node);

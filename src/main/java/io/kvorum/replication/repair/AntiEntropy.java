@@ -15,23 +15,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Brings the replicas of keys together that nobody reads. When another node may have missed records that nobody keeps for
- * it, this node compares with it all records that they share, as soon as it can be reached. That is so
+ * Anti-entropy, which repairs the replicas of keys that no client reads. When another node may have missed records for
+ * which no hint exists, that node becomes <em>due</em>: as soon as it is reachable, this node compares all the records
+ * that the two share. These nodes become due:
  *
  * <ul>
- *   <li>for a node whose records {@link HintedHandoff} dropped, and for one that starts: it may have lost what was not on disk
- *   <li>for all others when this node starts, for it has forgotten what it kept for them; when a member leaves, with what it
- *       kept; and when this node received key ranges, for a source may have given what it alone had
- *   <li>for all others once a day, whatever the reason may be
+ *   <li>a node whose hints {@link HintedHandoff} dropped, and a node that starts, because it may have lost what was not
+ *       on disk
+ *   <li>all other nodes when this node starts, because it has lost its hints for them; when a member leaves, because
+ *       its hints leave with it; and when this node has received key ranges, because a source may have been the only
+ *       holder of a record
+ *   <li>all other nodes once a day, to cover any other cause
  * </ul>
  *
- * <p>Used on the coordinator's loop, but for {@link #isDue}.
+ * <p>Used on the coordinator's loop, except where a method says otherwise.
  *
- * @see <a href="https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf">Dynamo, 4.7</a>, where trees of
- *     hashes tell what differs; here only one level is kept, the {@link io.kvorum.ring.Sections}
+ * @see <a href="https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf">Dynamo, 4.7</a>, where Merkle
+ *     trees find the differences. Here only one level is stored, the {@link io.kvorum.ring.Sections}
  */
 public final class AntiEntropy implements TopologyListener {
-    /** Long enough for what was kept to be delivered first, which is cheaper. */
+    /** Long enough for hints to be delivered first, which is cheaper than a comparison. */
     static final long CHECK_MILLIS = 10_000;
 
     static final long ALL_DUE_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -42,21 +45,27 @@ public final class AntiEntropy implements TopologyListener {
     private final BucketDigests.Source buckets;
     private final AtomicLong compared = new AtomicLong();
     private final Supplier<Ring> ring;
-    /** Nodes to compare with, and how often each has become due since the last comparison began that came to its end. */
+    /**
+     * The nodes to compare with, and how often each has become due since the start of its last completed comparison.
+     */
     private final Map<String, Integer> due = new ConcurrentSkipListMap<>();
 
     private Scheduler.Cancellable check = () -> {};
     private Comparison comparison;
-    /** When all nodes became due, on the monotonic clock. */
+    /** When all nodes last became due, on the monotonic clock. */
     private long allDueNanos;
-    /** Whether key ranges have been received since, and when the last of them was. */
+    /**
+     * Whether key ranges have arrived that have not made all nodes due yet. {@code receivedNanos} is the last arrival.
+     */
     private volatile boolean received;
 
     private long receivedNanos;
 
     /**
-     * @param walk leads over this node's records
-     * @param ring the ring of the topology in force
+     * Creates the service, which does nothing before {@link #start}.
+     *
+     * @param walk scans this node's records
+     * @param ring the ring of the current topology
      */
     public AntiEntropy(
             ReplicationSettings settings,
@@ -71,13 +80,13 @@ public final class AntiEntropy implements TopologyListener {
         this.ring = ring;
     }
 
-    /** Begins to look after what is due; to be called once. */
+    /** Makes all other nodes due, and starts the periodic check. Called once. */
     public void start() {
         missedByAll();
         checkLater();
     }
 
-    /** Begins nothing new. */
+    /** Stops the periodic check and any comparison in progress. */
     public void stop() {
         check.cancel();
         if (comparison != null) {
@@ -85,20 +94,23 @@ public final class AntiEntropy implements TopologyListener {
         }
     }
 
-    /** The node missed records that nobody keeps for it. */
+    /** Makes a node due because it missed records for which no hint exists. */
     public void missed(String node) {
         if (!node.equals(settings.self()) && ring.get().nodes().contains(node)) {
             due.merge(node, 1, Integer::sum);
         }
     }
 
-    /** Records of key ranges have come, and more may follow; their source may have given what it alone took. */
+    /**
+     * Notes that records of a key range transfer have arrived. Their source may have been the only holder, so all nodes
+     * become due once no more records arrive.
+     */
     public void received() {
         received = true;
         receivedNanos = ports.clock().nanoTime();
     }
 
-    /** Any node may have missed what this one has come to hold. */
+    /** Makes all other nodes due, because any of them may lack records that this node holds. */
     public void missedByAll() {
         allDueNanos = ports.clock().nanoTime();
         ring.get().nodes().forEach(this::missed);
@@ -112,19 +124,20 @@ public final class AntiEntropy implements TopologyListener {
         due.keySet().retainAll(now.nodes());
         boolean left = before.nodes().contains(settings.self()) && !now.nodes().contains(settings.self());
         if (left && comparison != null) {
-            // It goes by what a member may give; the next one will not.
+            // This comparison sends everything that a member may send. The next one follows the stricter rule for a
+            // node that has left.
             comparison.stop();
             comparison = null;
             checkLater();
         }
     }
 
-    /** Whether this node still has to compare its records with those of the other one. Callable from any thread. */
+    /** Whether this node still has to compare its records with the given node's. Callable from any thread. */
     public boolean isDue(String node) {
         return due.containsKey(node) || (received && !node.equals(settings.self()));
     }
 
-    /** Records that finished comparisons have read and compared one by one. Callable from any thread. */
+    /** The number of records that finished comparisons have read and compared one by one. Callable from any thread. */
     public long comparedRecords() {
         return compared.get();
     }
@@ -152,7 +165,8 @@ public final class AntiEntropy implements TopologyListener {
         comparison.start().onComplete(ended -> {
             compared.addAndGet(comparison.compared());
             comparison = null;
-            // What was missed meanwhile may lie behind the walk.
+            // A node that became due again meanwhile stays due, because the scan may already have passed the record
+            // that it missed.
             ended.result().forEach(node -> due.remove(node, now.get(node)));
             checkLater();
         });

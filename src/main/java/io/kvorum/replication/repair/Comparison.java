@@ -31,22 +31,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One walk over the records that this node shares with some others, as far as they may differ ({@link DifferingSections},
- * {@link DifferingBuckets}): what does is repaired on all replicas.
+ * One run of anti-entropy between this node and some others. It first finds the key ranges that may differ
+ * ({@link DifferingSections}, {@link DifferingBuckets}), then scans this node's records in those ranges. A record that
+ * differs is repaired on all its replicas.
  */
 final class Comparison implements PacedWalk.Visitor {
-    /** Between the searches for sections that differ. */
+    /** The pause between the searches for differing sections at two nodes. */
     private static final long REST_MILLIS = 1;
 
     private final Set<String> others;
     /** Replicas that failed and are left out; the next comparison asks them again. */
     private final Set<String> absent = new TreeSet<>();
-    /** Replicas that had no room for a record; the next comparison begins with them again. */
+    /** Replicas that had no free space for a record. They stay due for the next comparison. */
     private final Set<String> full = new TreeSet<>();
 
     private final Ring ring;
     private final boolean isMember;
-    /** All for a node that has left: it is no replica any more, but may be the only one that took a write before it knew. */
+    /**
+     * The ranges that this node compares. A node that has left compares all ranges: it is no longer a replica, but may
+     * be the only holder of a write that it accepted before it learned that.
+     */
     private final KeyRanges ownRanges;
 
     private final ReplicationSettings settings;
@@ -54,10 +58,10 @@ final class Comparison implements PacedWalk.Visitor {
     private final Consumer<String> whenMissed;
     private final ReadRepair repair;
     private final Promise<Set<String>> end = Promise.promise();
-    /** Where the records of each of the others may differ; not changed once it is walked. */
+    /** For each other node, the ranges in which its records may differ. Not modified once the scan has begun. */
     private final Map<String, KeyRanges> differing = new TreeMap<>();
 
-    /** Others that have not told yet where their records may differ. */
+    /** The other nodes whose differing ranges have not been searched yet. */
     private final Iterator<String> left;
 
     private final PacedWalk walk;
@@ -68,8 +72,10 @@ final class Comparison implements PacedWalk.Visitor {
     private long repaired;
 
     /**
+     * Prepares a comparison.
+     *
      * @param others the nodes to compare with, at least one
-     * @param whenMissed told of further replicas that may lack what was found
+     * @param whenMissed told of further replicas that may lack a record that the comparison found
      */
     Comparison(
             Set<String> others,
@@ -92,14 +98,14 @@ final class Comparison implements PacedWalk.Visitor {
         this.repair = new ReadRepair(settings, ports);
     }
 
-    /** Yields those of the others with which all records were compared and brought together; never fails. */
+    /** Yields the nodes with which all records were compared and repaired. Never fails. */
     Future<Set<String>> start() {
         ports.listener().comparing(Set.copyOf(others));
         searchNext();
         return end.future();
     }
 
-    /** One after the other: in a large cluster all at once would hold up the loop. */
+    /** Searches one node at a time, because in a large cluster searching all at once would stall the event loop. */
     private void searchNext() {
         if (!left.hasNext()) {
             walk.start();
@@ -134,19 +140,22 @@ final class Comparison implements PacedWalk.Visitor {
                 .compose(own -> stopped || isSmall(own) ? Future.succeededFuture(ranges) : search.narrow(ranges));
     }
 
-    /** Digests that are still being computed are those of a large store. */
+    /**
+     * Whether this node's store is too small for narrowing to pay off. Digests that are still being computed indicate a
+     * large store.
+     */
     private boolean isSmall(long[] digestsOrNull) {
         return digestsOrNull != null
                 && Arrays.stream(digestsOrNull).filter(digest -> digest != 0).count()
                         < settings.busy().sections();
     }
 
-    /** How many records have been compared one by one. */
+    /** The number of records that have been compared one by one. */
     long compared() {
         return walk.visited();
     }
 
-    /** Leaves it at what has been compared; {@link #start} yields nothing any more. */
+    /** Abandons the comparison. The future of {@link #start} then never completes. */
     void stop() {
         stopped = true;
         stopSearch.run();
@@ -168,13 +177,13 @@ final class Comparison implements PacedWalk.Visitor {
         return differing.getOrDefault(node, KeyRanges.NONE).contains(key);
     }
 
-    /** Whether nobody is left of whom any record may differ. */
+    /** Whether no node remains whose records may differ. */
     @Override
     public boolean isDone() {
         return others.stream().allMatch(node -> differing.get(node).isEmpty());
     }
 
-    /** Their turn comes with another comparison. */
+    /** Leaves these nodes to a later comparison. */
     @Override
     public void giveUp(Set<String> nodes) {
         others.removeAll(nodes);
@@ -200,8 +209,9 @@ final class Comparison implements PacedWalk.Visitor {
     }
 
     /**
-     * A node that has left sends nothing old: the key may have been deleted, and the tombstone be gone since. Old tombstones would do
-     * no harm, but all of them come back with every comparison.
+     * Whether a node that has left may send this record. It sends no old value, because the key may have been deleted
+     * and the tombstone purged since. Old tombstones would do no harm, but every comparison would bring all of them
+     * back.
      */
     private boolean mayHandOver(Record record, long now) {
         return !settings.retention().isOld(record, now) && !settings.retention().holdsOldValue(record, now);
@@ -234,7 +244,7 @@ final class Comparison implements PacedWalk.Visitor {
 
     private Future<Void> bringTogether(String key, PreferenceList replicas, PacedWalk.Part part) {
         long until = ports.nanosIn(settings.peerTimeoutMillis());
-        // What the walk showed may have changed since.
+        // Read the record again, because it may have changed since the scan returned it.
         return ports.replicas().look(key, Long.MAX_VALUE, true, until).transform((own, failure) -> {
             if (failure != null || !own.known()) {
                 others.forEach(part::failed);
@@ -246,7 +256,7 @@ final class Comparison implements PacedWalk.Visitor {
 
     private Future<Void> bringTogether(
             String key, PreferenceList replicas, Replicas.Look own, long until, PacedWalk.Part part) {
-        // A write that was lost with its coordinator may be on any one of them.
+        // Ask all replicas, because a write whose coordinator was lost may be on any one of them.
         List<String> nodes = replicas.nodes().stream()
                 .filter(node -> !node.equals(settings.self()) && !absent.contains(node))
                 .toList();

@@ -11,8 +11,9 @@ import io.vertx.core.Promise;
 import java.util.Iterator;
 
 /**
- * Narrows the ranges in which another replica differs, until each holds about one record. It descends a hash tree whose levels both nodes
- * compute on demand: differing buckets are split, and the digests of the pieces compared.
+ * A search that narrows the ranges in which another replica differs, until each range holds about one record. It
+ * descends a hash tree (Merkle tree) whose levels both nodes compute on demand: differing buckets are split, and the
+ * digests of the pieces are compared.
  */
 final class DifferingBuckets {
     private static final int MIN_FAN_OUT = Buckets.MAX_COUNT / BucketDigests.Request.MAX_RANGES;
@@ -36,7 +37,10 @@ final class DifferingBuckets {
         this.scheduler = scheduler;
     }
 
-    /** Yields a part of these ranges that has all of this node's records which differ; fails when one of the two does not tell. */
+    /**
+     * Yields a subset of the ranges that contains all of this node's differing records. Fails if either node does not
+     * respond.
+     */
     Future<KeyRanges> narrow(KeyRanges ranges) {
         return descend(new Buckets(ranges, Sections.WIDTH))
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
@@ -45,7 +49,7 @@ final class DifferingBuckets {
                 .onComplete(ended -> stop());
     }
 
-    /** Asks no more; {@link #narrow} may yield nothing then. */
+    /** Stops sending requests. The future of {@link #narrow} may then never complete. */
     void stop() {
         stopped = true;
     }
@@ -56,7 +60,7 @@ final class DifferingBuckets {
                 : new Children(parents).compare();
     }
 
-    /** One level of the tree. */
+    /** The comparison of one level of the tree. */
     private final class Children {
         private final Buckets parents;
         private final int fanOut;
@@ -68,7 +72,7 @@ final class DifferingBuckets {
 
         Children(Buckets parents) {
             this.parents = parents;
-            // As few batches as possible, because a store in memory looks at all its keys for each.
+            // Use as few batches as possible, because the memory engine examines all its keys for each batch.
             int fitting = Math.max(MIN_FAN_OUT, Integer.highestOneBit(Buckets.MAX_COUNT / parents.count()));
             fanOut = (int) Math.min(Math.min(MAX_FAN_OUT, fitting), parents.width());
             batches = parents.split(fanOut, BucketDigests.Request.MAX_RANGES).iterator();
@@ -86,7 +90,10 @@ final class DifferingBuckets {
                     : descend(new Buckets(found.build(), parents.width() / fanOut));
         }
 
-        /** This node begins once the other has agreed to. They scan side by side, since a write between the scans looks like a difference. */
+        /**
+         * Compares one batch. This node begins its scan once the other node has agreed to scan. The two scans run
+         * concurrently, because a write between them would look like a difference.
+         */
         private Future<?> compare(Buckets buckets) {
             BucketDigests.Request begin = new BucketDigests.Request(buckets, 0);
             return nodes.ask(other, begin).compose(begun -> {
@@ -105,7 +112,7 @@ final class DifferingBuckets {
             }
             records += own.records();
             buckets.forEach((bucket, start, end) -> {
-                // Records that only the other node has are left to its own comparison.
+                // Records that only the other node has are left to that node's own comparison.
                 if (own.digests()[bucket] != 0) {
                     occupied++;
                     if (own.digests()[bucket] != others[bucket]) {

@@ -10,15 +10,18 @@ import io.vertx.core.Promise;
 import java.util.BitSet;
 
 /**
- * Finds the sections of the ring in which another replica's records may differ from this node's own, by the digests that each
- * has of them.
+ * A search for the sections of the ring in which another replica's records may differ from this node's. It compares the
+ * digest that each node has for each section.
  */
 final class DifferingSections {
-    /** So many times in a row a section has to differ: one in which a write is under way does for a moment. */
+    /** How many times in a row a section must differ. A write in progress makes a section differ for a moment. */
     private static final int ROUNDS = 3;
 
     private static final long BETWEEN_ROUNDS_MILLIS = 500;
-    /** Each call has a node do a part of the work on its digests, for some milliseconds; then it serves its clients. */
+    /**
+     * The pause between requests for digests that are not ready. Each request makes the node compute for a few
+     * milliseconds, and in the pause the node serves its clients.
+     */
     static final long COUNTING_MILLIS = 5;
 
     private final String other;
@@ -39,13 +42,13 @@ final class DifferingSections {
         differing.set(0, Sections.COUNT);
     }
 
-    /** Yields the sections; fails when one of the two does not tell. */
+    /** Yields the differing sections. Fails if either node does not respond. */
     Future<BitSet> find() {
         ask();
         return found.future();
     }
 
-    /** Asks no more; {@link #find} yields nothing then. */
+    /** Stops sending requests. The future of {@link #find} then never completes. */
     void stop() {
         stopped = true;
         rest.cancel();
@@ -64,7 +67,8 @@ final class DifferingSections {
 
     private void compare(long[] own, long[] others) {
         if (own == null || others == null) {
-            // A node that is ready would send all its digests again with each call.
+            // Poll only a node that is not ready. A node that is ready would send all its digests again with each
+            // response.
             after(
                     COUNTING_MILLIS,
                     own == null && others == null ? this::ask : () -> await(own == null ? settings.self() : other));

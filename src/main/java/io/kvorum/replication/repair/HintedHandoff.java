@@ -24,19 +24,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Hinted handoff: keeps, in memory, the records that a replica missed, and delivers them with exponential backoff until it took
- * them or they are too old ({@link Retention#holdsOldValue}). This node is such a replica too when its full disk took back a
- * write that others have. It is a help, not a promise: its room is bounded ({@code
- * limits.hintRecords}), and a restart forgets it. {@link AntiEntropy} finds what it dropped.
+ * Hinted handoff: keeps in memory the records that a replica missed (hints), and delivers them with exponential backoff
+ * until the replica accepts them or they are too old ({@link Retention#holdsOldValue}). This node gets hints too, when
+ * its full disk made it drop a write that other replicas have.
+ *
+ * <p>Delivery is best effort: the number of hints is bounded ({@code limits.hintRecords}), and a restart loses them.
+ * {@link AntiEntropy} repairs what was dropped.
  */
 public final class HintedHandoff implements Hints {
-    /** Bytes of records kept for each peer: what counts for small records is their number, for large ones this. */
+    /**
+     * The maximum size of the hints for one peer. This limits large records, while the maximum count limits small ones.
+     */
     static final long MAX_BYTES = 64L << 20;
 
-    /** So many are kept also when the heap is full. */
+    /** The size of the hints that are kept for one peer even when the heap is full. */
     private static final long MIN_BYTES = 8L << 20;
 
-    /** Records kept for this node itself, whatever the setting: nobody else knows that it lacks them. */
+    /**
+     * The number of hints that this node keeps for itself even if the setting is lower, because no other node knows
+     * that it lacks these records.
+     */
     private static final int OWN_RECORDS = 10_000;
 
     private static final int ROUND = 128;
@@ -47,16 +54,21 @@ public final class HintedHandoff implements Hints {
     private final Backoff backoff;
     private final Consumer<String> whenDropped;
 
-    /** Keys of values that were sent and not refused. */
+    /**
+     * The keys of values that were recently sent, and that no full replica refused. Such a value may still be in
+     * transit.
+     */
     private final RecentKeys sent;
-    /** Changed on the coordinator's loop, read by scrapes of the metrics. */
+    /** The hint queue of each node. Modified on the coordinator's loop, and read by metrics scrapes. */
     private final Map<String, Missed> missed = new ConcurrentSkipListMap<>();
 
     /**
-     * @param isMember whether the node belongs to the cluster now; nothing is kept for one that left, not even what a
-     *     write that was under way then adds later
+     * Creates the service without any hints.
+     *
+     * @param isMember whether a node belongs to the cluster now. No hint is kept for a node that has left, even if a
+     *     write that was in progress at the time adds one later
      * @param backoff how long to wait before each further attempt at a peer
-     * @param whenDropped told of the node for which there was no room for a record
+     * @param whenDropped told of each node for which a hint was dropped
      */
     public HintedHandoff(
             ReplicationSettings settings,
@@ -72,7 +84,7 @@ public final class HintedHandoff implements Hints {
         this.sent = new RecentKeys(ports.clock());
     }
 
-    /** Two records of one key become their merge. */
+    /** Adds a hint. Two hints for the same node and key are merged. */
     @Override
     public void add(String node, Record record) {
         if (isMember.test(node)) {
@@ -85,13 +97,13 @@ public final class HintedHandoff implements Hints {
         return both.equals(later.versioned()) ? later : Record.of(later.key(), both);
     }
 
-    /** Records that wait for the node. Callable from any thread. */
+    /** The number of hints that wait for the node. Callable from any thread. */
     public int waiting(String node) {
         Missed queue = missed.get(node);
         return queue == null ? 0 : queue.shownWaiting;
     }
 
-    /** The timestamps of the records of a key that wait, by the node that each waits for. */
+    /** The timestamp of each waiting hint for a key, by the node that the hint is for. */
     public Map<String, HybridTimestamp> hintsOf(String key) {
         Map<String, HybridTimestamp> hints = new TreeMap<>();
         missed.forEach((node, queue) -> {
@@ -114,7 +126,7 @@ public final class HintedHandoff implements Hints {
         return recordOrNull != null && !recordOrNull.versioned().values().isEmpty();
     }
 
-    /** Forgets what waits for a node that left. */
+    /** Discards the hints for a node that has left. */
     public void forget(String node) {
         Missed queue = missed.remove(node);
         if (queue != null) {
@@ -129,7 +141,7 @@ public final class HintedHandoff implements Hints {
         private long bytes;
         private int failedRounds;
         private boolean scheduled;
-        /** How many records wait, as scrapes of the metrics see it. */
+        /** The number of waiting hints, published for metrics scrapes. */
         private volatile int shownWaiting;
 
         Missed(String node) {
@@ -146,7 +158,10 @@ public final class HintedHandoff implements Hints {
             schedule();
         }
 
-        /** A hint is held as a line and as values, and the room for both shrinks as the node's own records fill the heap. */
+        /**
+         * The current size limit. A hint takes memory twice, as an encoded line and as values, and the space for both
+         * shrinks as the node's own records fill the heap.
+         */
         private long maxBytes() {
             return Math.max(MIN_BYTES, Math.min(MAX_BYTES, settings.readBytes().getAsLong() / 2));
         }
@@ -162,7 +177,7 @@ public final class HintedHandoff implements Hints {
             bytes += record.line().length - (earlier == null ? 0 : earlier.line().length);
         }
 
-        /** Removes the record unless another of its key has taken its place. */
+        /** Removes the hint unless another hint for its key has replaced it. */
         private boolean remove(Record record) {
             boolean removed = records.remove(record.key(), record);
             bytes -= removed ? record.line().length : 0;
@@ -172,7 +187,7 @@ public final class HintedHandoff implements Hints {
 
         private void drop(Record record) {
             remove(record);
-            // What has ended nobody misses.
+            // Dropping a record that has expired, and that no replica needs, is no loss.
             if (!isForgettable(record)) {
                 ports.listener().hintDropped(node);
                 whenDropped.accept(node);
@@ -184,14 +199,20 @@ public final class HintedHandoff implements Hints {
                     && settings.retention().isForgettable(record, ports.clock().wallMillis());
         }
 
-        /** While the node is away the eldest may have ended, and would take the room of others. */
+        /**
+         * Removes the oldest hints if they have expired while the node was away, so that they do not displace other
+         * hints.
+         */
         private void removeExpired() {
             while (!records.isEmpty() && isForgettable(eldest())) {
                 remove(eldest());
             }
         }
 
-        /** An expired value of a reserved key must not wait here for days. The node may hold an older one, which a comparison finds. */
+        /**
+         * Removes hints that hold an expired value of a reserved key, which must not wait here for days. The node may
+         * hold an older value, so anti-entropy takes over.
+         */
         private void removeExpiredReserved() {
             if (!ports.clock().isConfirmed()) {
                 return;
@@ -243,7 +264,7 @@ public final class HintedHandoff implements Hints {
                     continue;
                 }
                 if (settings.retention().holdsOldValue(record, now)) {
-                    // The key may have been deleted since, and the tombstone be gone before this arrives.
+                    // The key may have been deleted since, and the tombstone may be purged before this hint arrives.
                     if (ports.clock().isConfirmed()) {
                         drop(record);
                     }
@@ -264,13 +285,16 @@ public final class HintedHandoff implements Hints {
             return round;
         }
 
-        /** Succeeds when the replica is done with the record, be it that it refused it for good. */
+        /**
+         * Handles the outcome of one delivery. Succeeds if the hint needs no retry, which includes a permanent refusal.
+         */
         private Future<Void> settled(Record record, Throwable failure) {
             inFlight.remove(record.key());
             if (hasValue(record) && !ReplicaFailures.isFull(failure)) {
                 sent.note(record.key());
             }
-            // A round takes over what a promise keeps out, see OpenPromises.
+            // If a Paxos promise made the replica refuse the hint, a Paxos round repairs the key instead; see
+            // OpenPromises.
             if (failure == null || ReplicaFailures.isReserved(failure)) {
                 if (remove(record)) {
                     ports.listener().hintsDelivered(node);
@@ -284,7 +308,7 @@ public final class HintedHandoff implements Hints {
                 return Future.succeededFuture();
             }
             if (records.remove(record.key(), record)) {
-                // To the end: records that fail again and again must not keep the others from their turn.
+                // Move the hint to the end of the queue, so that hints that keep failing do not starve the others.
                 records.put(record.key(), record);
             }
             return Future.failedFuture(failure);

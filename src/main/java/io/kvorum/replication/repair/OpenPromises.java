@@ -9,15 +9,18 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Brings replicas together of which one refuses a copy because it has promised a later round. That round may never write, and only
- * another round can exceed its promise. The same holds for a promise floor, which a replica meets with all reserved keys that it missed
- * for long. Used on the coordinator's loop.
+ * Repairs keys for which a replica refuses a copy because it has promised a later Paxos ballot. That ballot's proposer
+ * may never write, and only another Paxos round can exceed the promise, so this class runs one. A promise floor has the
+ * same effect: it makes a replica refuse all reserved keys that the replica has missed for a long time. Used on the
+ * coordinator's loop.
  */
 public final class OpenPromises {
-    /** The next read or comparison finds those for which there is no room. */
+    /**
+     * The maximum number of queued keys. Further keys are dropped, and the next read or comparison finds them again.
+     */
     private static final int MAX_KEYS = 10_000;
 
-    /** Twice what a comparison of replicas sends at once. */
+    /** The maximum number of concurrent first rounds: twice the number of records that anti-entropy sends at once. */
     private static final int MAX_AT_ONCE = 256;
 
     private static final long RETRY_MILLIS = 1_000;
@@ -25,18 +28,25 @@ public final class OpenPromises {
     private final Scheduler scheduler;
     private final Function<String, Future<?>> rewrite;
     private final Map<String, Future<?>> underWay = new HashMap<>();
-    /** Those whose first round failed or had no room. They have their turn one at a time. */
+    /** The keys whose first round failed or could not start. They are processed one at a time. */
     private final Set<String> keys = new LinkedHashSet<>();
 
     private boolean stopped;
 
-    /** @param rewrite has a round write what stands of a key */
+    /**
+     * Creates the service with an empty queue.
+     *
+     * @param rewrite runs a Paxos round that writes a key's current state again
+     */
     public OpenPromises(Scheduler scheduler, Function<String, Future<?>> rewrite) {
         this.scheduler = scheduler;
         this.rewrite = rewrite;
     }
 
-    /** A replica refused a copy of this key. Completes with the first round, so that a sender of many copies keeps to the pace of rounds. */
+    /**
+     * Repairs a key whose copy a replica has refused. Completes with the first round, so that a sender of many copies
+     * is slowed to the pace of the rounds.
+     */
     public Future<?> settle(String key) {
         if (underWay.containsKey(key)) {
             return underWay.get(key);
@@ -61,7 +71,7 @@ public final class OpenPromises {
         }
     }
 
-    /** Begins no more rounds. */
+    /** Starts no more rounds. */
     public void stop() {
         stopped = true;
     }

@@ -13,14 +13,18 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * One walk over this node's records, a few at a time, to do something about each for which other nodes are asked. It rests
- * twice as long as it works, so that it takes little from clients, and less the more there are.
+ * One background scan over this node's records, which hands them to a {@link Visitor} a few at a time. The visitor
+ * typically calls other nodes about each record. The scan rests twice as long as it works, so it takes little time from
+ * clients, and less as their load grows.
  */
 public final class PacedWalk {
     private static final int FIRST_AT_ONCE = 16;
 
     private static final int MAX_AT_ONCE = 128;
-    /** Large records come one at a time, for others may answer with theirs. */
+    /**
+     * The size at which a part is full. Large records are visited one at a time, because other nodes may respond with
+     * their own copies.
+     */
     private static final int BYTES_AT_ONCE = 256 * 1024;
 
     private static final int RESTS = 2;
@@ -32,12 +36,12 @@ public final class PacedWalk {
     private final Visitor visitor;
     private Scheduler.Cancellable rest = () -> {};
     private RecordWalk.Page page;
-    /** Records of the page that have been visited. */
+    /** The number of records of the current page that have been visited. */
     private int done;
 
     /**
-     * One more after each success, half as many after a failure, which may have been too many for a peer's queue, and when the
-     * others had large ones.
+     * The maximum number of records in the next part. It grows by one after each success. It is halved after a failure,
+     * which may mean that a peer's queue overflowed, and after large responses.
      */
     private int atOnce = FIRST_AT_ONCE;
 
@@ -45,53 +49,61 @@ public final class PacedWalk {
     private long visited;
     private boolean stopped;
 
-    /** What is done about the records. */
+    /** The work that a scan does for its records. */
     public interface Visitor {
-        /** Whether the key's record is to be visited; asked on another thread. */
+        /** Whether the key's record is to be visited. Called on another thread. */
         boolean wants(String key);
 
-        /** The same as a filter, which may name the ranges of the ring that hold those keys. */
+        /** {@link #wants} as a filter. An override may also name the ranges of the ring that hold the wanted keys. */
         default Predicate<String> wanted() {
             return this::wants;
         }
 
-        /** Completes when all has been done that can be; which nodes failed is said in {@code part} alone. */
+        /**
+         * Processes some records, and completes when it has done all that it can. Failed nodes are reported only
+         * through {@code part}.
+         */
         Future<?> visit(List<Replicas.Held> records, Part part);
 
-        /** These failed again and again; what they failed for is visited once more, and must do without them. */
+        /**
+         * Reports nodes that failed repeatedly. The same records are then visited again, and the visit must do without
+         * these nodes.
+         */
         void giveUp(Set<String> nodes);
 
-        /** Whether nothing is left to be done, wherever the walk is. */
+        /** Whether the scan should end now, wherever it is. */
         boolean isDone();
 
-        /** Called once, unless the walk is stopped before; {@code whole} is false when some records were not shown. */
+        /**
+         * Called once at the end, unless the scan was stopped. {@code whole} is false if some records could not be
+         * read.
+         */
         void ended(boolean whole);
     }
 
-    /** Records that are visited at the same time. */
+    /** The outcome of visiting one batch of records, as the visitor reports it. */
     public static final class Part {
         private final Set<String> failed = new TreeSet<>();
         private long answeredBytes;
 
-        /** A node did not do what was needed, and may do it when it is asked again. */
+        /** Reports a node that did not do what was needed, and may do it on a retry. */
         public void failed(String node) {
             failed.add(node);
         }
 
-        /** Another node answered with a record of this length. */
+        /** Reports that another node responded with a record of this length. */
         public void answered(long bytes) {
             answeredBytes += bytes;
         }
     }
 
-    /** Does something about each record; completes when all that is done, well or not. */
+    /** Visits all the records concurrently, and completes when every visit has succeeded or failed. */
     public static Future<?> each(List<Replicas.Held> records, Function<Replicas.Held, Future<Void>> visit) {
         List<Future<Void>> all = new ArrayList<>(records.size());
         records.forEach(own -> all.add(visit.apply(own)));
         return Future.join(all);
     }
 
-    /** @param records leads over this node's records */
     public PacedWalk(ReplicationPorts ports, RecordWalk records, Visitor visitor) {
         this.ports = ports;
         this.records = records;
@@ -102,13 +114,13 @@ public final class PacedWalk {
         goOn();
     }
 
-    /** Leaves it at what has been visited. */
+    /** Abandons the scan without calling {@link Visitor#ended}. */
     public void stop() {
         stopped = true;
         rest.cancel();
     }
 
-    /** How many records have been visited, those included that somebody failed for. */
+    /** The number of records that have been visited, including those for which a node was given up. */
     public long visited() {
         return visited;
     }

@@ -5,22 +5,23 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Leads over all records of this node, page by page; writes may go on meanwhile, and may be seen or not. */
+/** A source of this node's records, page by page. Writes may continue during a scan, and may or may not be seen. */
 @FunctionalInterface
 public interface RecordWalk {
     /**
      * Yields the next page.
      *
-     * @param wanted keys whose records are to be shown; asked on another thread, and of the first page only
+     * @param wanted selects the keys whose records are returned. It is called on another thread, and only the filter
+     *     given for the first page counts
      * @param cursor null for the first page
-     * @return fails when the cursor is not known any more, because nobody asked for minutes
+     * @return fails if the cursor has expired because it was unused for minutes
      */
     Future<Page> next(Predicate<String> wanted, String cursor);
 
     /**
-     * Some of the records, perhaps none.
+     * A page of records, which may be empty.
      *
-     * @param cursor asks for the next page; null when this is the last one
+     * @param cursor requests the next page; null on the last page
      */
     record Page(List<Replicas.Held> records, String cursor) {
         public Page {
