@@ -13,23 +13,25 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * The items of a JSON array, each in the bytes that it came in. All of the array is checked before the first item can be had: whoever
- * acts on the items has not begun when one of the last is broken. {@link FastDocument} checks the items. At the first that it does not
- * take, a parser begins anew, and says what is wrong.
+ * The items of a JSON array, each in the bytes in which it arrived. The whole array is checked before the first item is
+ * returned, so the caller has not acted on any item if a later one is malformed. {@link FastDocument} checks the items.
+ * At the first item that it does not accept, a parser starts over, and says what is wrong.
  */
 public final class ArrayItems {
     private final String what;
     private final byte[] json;
-    /** Null while all items were plain. */
+    /** Null as long as the fast path has accepted every item. */
     private JsonParser parser;
 
     private int depth;
-    /** Where the next item to check begins, and after the check the next to take. */
+    /** The start of the next item to check, and after the check, of the next item to take. */
     private int at;
 
     /**
-     * @param what the body is called in messages
-     * @throws KvorumException INVALID_REQUEST when it is no array
+     * Prepares to check a body.
+     *
+     * @param what the body's name in error messages
+     * @throws KvorumException INVALID_REQUEST if the body is not an array
      */
     public ArrayItems(String what, byte[] json) {
         this.what = what;
@@ -55,10 +57,10 @@ public final class ArrayItems {
     }
 
     /**
-     * Checks about so many bytes more: a large body would hold up others for too long.
+     * Checks about this many more bytes. Checking a large body in one call would hold up other requests for too long.
      *
-     * @return whether that was the rest
-     * @throws KvorumException INVALID_REQUEST when they are no valid JSON in UTF-8
+     * @return whether the whole array has now been checked
+     * @throws KvorumException INVALID_REQUEST if the bytes are not valid JSON in UTF-8
      */
     public boolean check(int bytes) {
         boolean isWhole = parser == null ? checkPlain(bytes) : parse(bytes);
@@ -113,7 +115,7 @@ public final class ArrayItems {
         }
     }
 
-    /** The next item; null after the last. Only once everything is checked. */
+    /** The next item, or null after the last. May be called only once the whole array has been checked. */
     public byte[] take() {
         int from = at;
         while (json[from] <= ' ' && json[from] > 0) {
@@ -127,7 +129,7 @@ public final class ArrayItems {
         return Arrays.copyOfRange(json, from, end);
     }
 
-    /** Where the comma is that follows the value, or the end of the array. */
+    /** The index of the comma or closing bracket that follows the value. */
     private int endOfValue(int from) {
         int open = 0;
         int end = from;
@@ -156,7 +158,7 @@ public final class ArrayItems {
         return new KvorumException(FailureCode.INVALID_REQUEST, what + detail);
     }
 
-    /** Gives the parser's buffers to the next one. */
+    /** Releases the parser's buffers for reuse by the next parser. */
     private void close() {
         try {
             parser.close();

@@ -2,14 +2,17 @@ package io.kvorum.json;
 
 import java.io.ByteArrayOutputStream;
 
-/** Collects bytes; what came in one piece is copied once, and not again when it is taken. Used by one thread. */
+/**
+ * A byte stream that copies content which arrives in one piece only once, and not again when it is taken. Used by one
+ * thread.
+ */
 final class ExactBytes extends ByteArrayOutputStream {
     /** The first piece gets an array of its own length. */
     ExactBytes() {
         super(0);
     }
 
-    /** What was written; nothing may be written any more. */
+    /** Returns the content. Nothing may be written afterwards. */
     @Override
     public synchronized byte[] toByteArray() {
         return count == buf.length ? buf : super.toByteArray();

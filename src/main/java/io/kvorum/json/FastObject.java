@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Reads an object of texts, documents, flags and counts, as nearly all bodies are, in a fraction of the time that a JSON parser takes,
- * and nothing else: whatever looks different, good or bad, is left to {@link JsonShape}'s parser, which says what is wrong.
+ * The fast path for reading a flat object of strings, documents, flags and counts, which covers nearly all request
+ * bodies. Anything else, valid or not, is left to {@link JsonShape}'s parser, which says what is wrong.
  */
 final class FastObject extends FastReader {
     private FastObject(byte[] json) {
@@ -19,16 +19,19 @@ final class FastObject extends FastReader {
     }
 
     /**
-     * The members as {@link JsonFields} holds them.
+     * Reads an object's members, in the form in which {@link JsonFields} holds them.
      *
-     * @param members those that may be there, each once
-     * @return null when the bytes are anything else, an empty object included
+     * @param members the members that may occur, each once
+     * @return null for any other input, including an empty object
      */
     static Map<String, Object> readOrNull(byte[] json, Map<String, Kind> members) {
         return new FastObject(json).read(members);
     }
 
-    /** One value as {@link JsonFields} holds a member of kind {@code ANY}; null when the bytes are anything else. */
+    /**
+     * Reads one value, in the form in which {@link JsonFields} holds a member of kind {@code ANY}; returns null for any
+     * other input.
+     */
     static Object readAnyOrNull(byte[] json) {
         FastObject reader = new FastObject(json);
         Object value = reader.value(Kind.ANY);

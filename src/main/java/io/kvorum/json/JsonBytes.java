@@ -7,13 +7,13 @@ import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Writes a JSON object to memory. Clients' values go through {@code json.fast.FastJson} instead, which need not decode them. */
+/** Writes a JSON object to memory. Clients' values go through {@code FastJson} instead, which need not decode them. */
 public final class JsonBytes {
     private static final JsonFactory JSON = new JsonFactory();
 
     private JsonBytes() {}
 
-    /** What stands between the braces. */
+    /** Writes the members between the object's braces. */
     public interface Members {
         void write(JsonGenerator json) throws IOException;
     }
@@ -29,15 +29,18 @@ public final class JsonBytes {
         return Checksum.seal(closed, closed.length - 1);
     }
 
-    /** An object without clients' values, as a line of its own: in a terminal the prompt shall not stand behind it. */
+    /**
+     * An object without clients' values, followed by a newline, so that a terminal's prompt starts on a line of its
+     * own.
+     */
     public static byte[] line(Members members) {
         return bytes(members, true);
     }
 
     /**
-     * Has a line hold no other line end than its last byte: any other one in it is white space of somebody's document.
+     * Replaces all line ends but the last byte by spaces. Any such line end is white space in a client's document.
      *
-     * @param line ends in a newline; changed where it lies
+     * @param line ends in a newline; modified in place
      */
     public static byte[] inOneLine(byte[] line) {
         for (byte end : new byte[] {'\n', '\r'}) {

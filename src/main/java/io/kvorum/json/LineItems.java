@@ -6,38 +6,38 @@ import io.kvorum.json.fast.ByteScan;
 import java.util.Arrays;
 import java.util.Map;
 
-/** The lines of a text that comes in pieces. Blank ones are left out, and the last one needs no end. */
+/** Splits a text that arrives in pieces into lines. Blank lines are skipped, and the last line needs no newline. */
 public final class LineItems {
     private static final byte[] NONE = new byte[0];
 
     private final int longest;
-    /** What has come and was not taken lies between {@code from} and {@code to}. */
+    /** The bytes that have arrived and were not taken yet lie between {@code from} and {@code to}. */
     private byte[] gathered = NONE;
 
     private int from;
     private int to;
-    /** Up to here there is no end of a line. */
+    /** The index up to which the current line is known to have no newline. */
     private int searched;
 
     private boolean complete;
-    /** The present line is too long and was told of; the rest of it goes by. */
+    /** Whether the current line was reported as too long, and the rest of it is being skipped. */
     private boolean skipping;
 
     private long number;
 
-    /** @param longest bytes that a line may have */
+    /** Creates a splitter for lines of at most {@code longest} bytes. */
     public LineItems(int longest) {
         this.longest = longest;
     }
 
-    /** Takes the next piece of the text, which nobody modifies from now on. */
+    /** Adds the next piece of the text. The caller must not modify the array afterwards. */
     public void add(byte[] piece) {
         int left = to - from;
         if (left == 0) {
             gathered = piece;
         } else {
             int needed = left + piece.length;
-            // Twice the room, or a long line that comes in many pieces would be copied with each of them.
+            // Double the capacity, or a long line that arrives in many pieces would be copied for each piece.
             byte[] both = needed <= gathered.length ? gathered : new byte[2 * needed];
             System.arraycopy(gathered, from, both, 0, left);
             System.arraycopy(piece, 0, both, left, piece.length);
@@ -48,12 +48,12 @@ public final class LineItems {
         to = left + piece.length;
     }
 
-    /** There will be no further piece. */
+    /** Marks the end of the text. */
     public void end() {
         complete = true;
     }
 
-    /** Forgets what was not taken. */
+    /** Discards the bytes that were not taken. */
     public void clear() {
         gathered = NONE;
         from = 0;
@@ -61,12 +61,12 @@ public final class LineItems {
         searched = 0;
     }
 
-    /** Bytes that have come and were not taken. */
+    /** The number of bytes that have arrived and were not taken. */
     public int waiting() {
         return to - from;
     }
 
-    /** Whether all of the text has come. */
+    /** Whether the whole text has arrived. */
     public boolean isComplete() {
         return complete;
     }
@@ -76,7 +76,7 @@ public final class LineItems {
         return complete && from == to;
     }
 
-    /** Whether a whole line waits, be it a blank one. */
+    /** Whether a complete line is waiting, even a blank one. */
     public boolean hasNext() {
         return endOfLine() < to || (complete && from < to);
     }
@@ -87,9 +87,9 @@ public final class LineItems {
     }
 
     /**
-     * The next line that is not blank; null when it has not come whole, or there is none.
+     * The next line that is not blank, or null if no such line has arrived completely.
      *
-     * @throws KvorumException TOO_LARGE when it is too long, once; the one after it comes next
+     * @throws KvorumException TOO_LARGE once for a line that is too long. The next call continues after that line
      */
     public byte[] next() {
         while (from < to) {
@@ -121,7 +121,7 @@ public final class LineItems {
         return null;
     }
 
-    /** Where the present line ends; {@code to} when its end has not come. */
+    /** The end of the current line, or {@code to} if its newline has not arrived. */
     private int endOfLine() {
         searched = ByteScan.indexOf(gathered, searched, to, (byte) '\n');
         return searched;

@@ -11,12 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads what {@link FastLineWriter} writes, in a fraction of the time that a JSON parser takes, and nothing else: whatever
- * looks different by a byte is left to {@link RecordCodec}, which says what is wrong with it. So are the good lines that no node
- * makes: those with an actor that is not plain ASCII, or a counter of 19 digits. The spelling is checked while reading.
+ * The fast path for reading the line of a record. It accepts only what {@link FastLineWriter} writes, and checks the
+ * spelling while it reads. A line that differs by even a byte is left to {@link RecordCodec}, which says what is wrong
+ * with it. So are valid lines that no node writes: those with an actor that is not simple ASCII (printable, without
+ * escapes), or a counter of 19 digits.
  *
- * <p>A line with one sibling, as most are, can be looked at where it lies: a store that is read back consists of millions. Only a key,
- * value or type that is not plain ASCII gets an array of its own. One instance reads one line after another; used by one thread.
+ * <p>Most lines have one sibling, and can be examined in place, which matters because recovery reads millions of them.
+ * Only a key, value or content type that is not simple ASCII gets an array of its own. An instance reads one line after
+ * another, and is used by one thread.
  */
 public final class FastLine extends FastReader {
     private static final int FEW = 2;
@@ -28,15 +30,15 @@ public final class FastLine extends FastReader {
     private final Span key = new Span();
     private Part[] siblings = {new Part()};
     private int siblingCount;
-    /** Where the name of each actor in the context begins and ends. */
+    /** The start and end index of each actor's name in the context. */
     private int[] actors = new int[2 * FEW];
 
     private long[] counters = new long[FEW];
     private int contextSize;
-    /** Those of the key; they end where the checksum begins. */
+    /** The start of the key's attributes, which end where the checksum begins. */
     private int attributesFrom;
 
-    /** Where the decoded bytes of a key, value or type are: in the line, or in an array of their own. */
+    /** The location of the decoded bytes of a key, value or content type: in the line, or in an array of their own. */
     public static final class Span {
         /** Null when the line has no such part. */
         private byte[] bytes;
@@ -69,7 +71,7 @@ public final class FastLine extends FastReader {
         }
     }
 
-    /** Where the parts of one sibling are. */
+    /** The locations of one sibling's parts. */
     private static final class Part {
         private int actorFrom;
         private int actorTo;
@@ -77,17 +79,17 @@ public final class FastLine extends FastReader {
         private long timestamp;
         private final Span value = new Span();
         private final Span type = new Span();
-        /** The same place for both without any. */
+        /** Equal to {@code attributesTo} if the sibling has no attributes. */
         private int attributesFrom;
 
         private int attributesTo;
     }
 
     /**
-     * The record, when the line is the one encoding of a record.
+     * Decodes a line that is the canonical encoding of a record.
      *
-     * @param line its checksum has been verified; kept by the record
-     * @return null when it is anything else
+     * @param line a line whose checksum has been verified. The record keeps the array
+     * @return null for any other line
      */
     static Record recordOrNull(byte[] line) {
         FastLine reader = new FastLine();
@@ -102,8 +104,9 @@ public final class FastLine extends FastReader {
     /**
      * Reads a line with its checksum, without a newline.
      *
-     * @param bytes not to be modified as long as the parts of this line are asked for
-     * @return whether it was read and has exactly one sibling; else it may be good or bad, and none of the parts counts
+     * @param bytes must not be modified while the parts of this line are in use
+     * @return whether the line was read and has exactly one sibling. If not, the line may be valid or invalid, and the
+     *     accessors must not be used
      */
     public boolean read(byte[] bytes, int offset, int end) {
         if (!Checksum.matches(bytes, offset, end - offset)) {
@@ -118,8 +121,8 @@ public final class FastLine extends FastReader {
     }
 
     /**
-     * As {@link #read}, but leaves the value undecoded, and none of the parts counts. For a line that this node has just encoded: any
-     * bytes are a value, so only the checksum can tell a damaged one.
+     * Like {@link #read}, but does not decode the value, and the accessors must not be used. It is meant for a line
+     * that this node has just encoded: any bytes are a valid value, so only the checksum can reveal a damaged one.
      */
     public boolean skim(byte[] bytes, int offset, int end) {
         skipsValues = true;
@@ -130,7 +133,10 @@ public final class FastLine extends FastReader {
         }
     }
 
-    /** What {@link VectorClock#ofSorted}, {@link Dot} and {@link Versioned#of} demand, in bytes: plain texts sort as they do. */
+    /**
+     * Checks the rules of {@link VectorClock#ofSorted}, {@link Dot} and {@link Versioned#of} on the bytes. ASCII bytes
+     * sort like their strings.
+     */
     private boolean isOneSibling() {
         Part sibling = siblings[0];
         boolean covered = false;
@@ -311,7 +317,7 @@ public final class FastLine extends FastReader {
         return span.bytes == json ? Arrays.copyOfRange(json, span.from, span.to) : span.bytes;
     }
 
-    /** What the line lies in; the positions below count from its beginning. */
+    /** The array that holds the line. The positions that this class returns are indexes into it. */
     public byte[] bytes() {
         return json;
     }
@@ -325,7 +331,7 @@ public final class FastLine extends FastReader {
         return key;
     }
 
-    /** Where the name of the actor begins that minted the sibling's dot. */
+    /** The start of the name of the actor that minted the sibling's dot. */
     public int actorFrom() {
         return siblings[0].actorFrom;
     }
@@ -344,7 +350,7 @@ public final class FastLine extends FastReader {
         return siblings[0].timestamp;
     }
 
-    /** Whether the sibling is a tombstone: then there is neither value nor type. */
+    /** Whether the sibling is a tombstone, which has neither a value nor a content type. */
     public boolean isTombstone() {
         return siblings[0].value.bytes == null;
     }
@@ -362,7 +368,7 @@ public final class FastLine extends FastReader {
         return siblings[0].type;
     }
 
-    /** Where the sibling's attributes begin, see {@link Attributes#fields}. */
+    /** The start of the sibling's attributes; see {@link Attributes#fields}. */
     public int siblingAttributesFrom() {
         return siblings[0].attributesFrom;
     }
@@ -371,7 +377,6 @@ public final class FastLine extends FastReader {
         return siblings[0].attributesTo;
     }
 
-    /** Where the key's attributes begin. */
     public int keyAttributesFrom() {
         return attributesFrom;
     }
@@ -385,7 +390,7 @@ public final class FastLine extends FastReader {
         return contextSize;
     }
 
-    /** Where the name of the context's i-th actor begins. */
+    /** The start of the name of the context's actor at this index. */
     public int actorFrom(int index) {
         return actors[2 * index];
     }
@@ -394,12 +399,12 @@ public final class FastLine extends FastReader {
         return actors[2 * index + 1];
     }
 
-    /** The counter of the context's i-th actor. */
+    /** The counter of the context's actor at this index. */
     public long counter(int index) {
         return counters[index];
     }
 
-    /** The counter of an actor in the context, 0 when it is not there. */
+    /** The counter of an actor in the context, or 0 if the context lacks the actor. */
     public long counterOf(byte[] actor) {
         for (int i = 0; i < contextSize; i++) {
             if (Arrays.equals(json, actors[2 * i], actors[2 * i + 1], actor, 0, actor.length)) {

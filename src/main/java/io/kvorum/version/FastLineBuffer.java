@@ -4,21 +4,21 @@ import io.kvorum.json.fast.FastJson;
 import java.nio.ByteBuffer;
 
 /**
- * Lines of records one after another, each with its newline, as a snapshot has them. They are put together from bytes,
- * without an object for any part: a store that is written down consists of millions. Parts come in the order of the line,
- * see {@link RecordCodec}.
+ * A buffer of record lines, each with its newline, as a snapshot stores them. The lines are assembled from bytes
+ * without an object for any part, because a snapshot has millions of them. The caller appends the parts in the order of
+ * the line; see {@link RecordCodec}.
  *
  * <p>Used by one thread at a time.
  */
 public final class FastLineBuffer {
     private static final int EXPECTED = 64 * 1024;
-    /** Room that is kept for other lines; large ones are seldom. */
+    /** The maximum size of a buffer that is reused after {@link #clear}. Larger lines are rare. */
     private static final int KEPT = 4 << 20;
 
     private FastJson json = new FastJson(EXPECTED);
     private int lineFrom;
 
-    /** Forgets all lines. */
+    /** Discards all lines. */
     public void clear() {
         if (json.length() > KEPT) {
             json = new FastJson(EXPECTED);
@@ -26,7 +26,7 @@ public final class FastLineBuffer {
         json.clear();
     }
 
-    /** Begins a line; {@code bytes} holds the key from one place to another. */
+    /** Begins a line with the key in the given range of {@code bytes}. */
     public void begin(byte[] bytes, int from, int to) {
         lineFrom = json.length();
         json.put(FastLineWriter.KEY);
@@ -34,7 +34,7 @@ public final class FastLineBuffer {
         json.put(FastLineWriter.SIBLINGS);
     }
 
-    /** Begins a sibling; its tombstone or its value follows, and its end. */
+    /** Begins a sibling. {@link #tombstone} or {@code value} must follow, and then {@link #endSibling}. */
     public void sibling(byte[] actor, long counter, HybridTimestamp timestamp) {
         json.putComma();
         json.put(FastLineWriter.DOT);
@@ -45,18 +45,18 @@ public final class FastLineBuffer {
         FastLineWriter.putTimestamp(json, timestamp);
     }
 
-    /** The sibling is a tombstone. */
+    /** Marks the sibling as a tombstone. */
     public void tombstone() {
         json.put(FastLineWriter.TOMBSTONE);
     }
 
-    /** The sibling is a value without a type. */
+    /** Appends the sibling's value, without a content type. */
     public void value(byte[] bytes, int from, int to) {
         json.putTextOrBase64(bytes, from, to, FastLineWriter.VALUE, FastLineWriter.BASE64);
         json.put('"');
     }
 
-    /** The sibling is a value with a type. */
+    /** Appends the sibling's value and content type, which are two ranges of {@code bytes}. */
     public void value(byte[] bytes, int from, int to, int typeFrom, int typeTo) {
         json.putTextOrBase64(bytes, from, to, FastLineWriter.VALUE, FastLineWriter.BASE64);
         json.put(FastLineWriter.TYPE);
@@ -64,7 +64,7 @@ public final class FastLineBuffer {
         json.put('"');
     }
 
-    /** Ends a sibling; {@code bytes} holds the fields of its {@link Attributes}, if it has any, from one place to another. */
+    /** Ends a sibling. The range of {@code bytes} holds the fields of its {@link Attributes}, and may be empty. */
     public void endSibling(byte[] bytes, int from, int to) {
         json.put(bytes, from, to);
         json.put('}');
@@ -75,7 +75,7 @@ public final class FastLineBuffer {
         json.put(FastLineWriter.CONTEXT);
     }
 
-    /** An entry of the context. */
+    /** Appends an entry of the context. */
     public void entry(byte[] actor, long counter) {
         json.putComma();
         json.put('"');
@@ -84,7 +84,10 @@ public final class FastLineBuffer {
         json.put(counter);
     }
 
-    /** Ends the line, after the context; {@code bytes} holds the fields of the key's {@link Attributes}, if it has any. */
+    /**
+     * Ends the line, after the context. The range of {@code bytes} holds the fields of the key's {@link Attributes},
+     * and may be empty.
+     */
     public void end(byte[] bytes, int from, int to) {
         json.put('}');
         json.put(bytes, from, to);
@@ -92,7 +95,7 @@ public final class FastLineBuffer {
         json.put('\n');
     }
 
-    /** All lines, until this is changed. */
+    /** A view of all lines, valid until this buffer is modified. */
     public ByteBuffer lines() {
         return ByteBuffer.wrap(json.bytes(), 0, json.length());
     }

@@ -4,7 +4,10 @@ import static io.kvorum.json.fast.FastJson.ascii;
 
 import io.kvorum.json.fast.FastJson;
 
-/** Writes the line of a record, see {@link RecordCodec}, in a fraction of the time that a JSON generator takes. */
+/**
+ * The fast path for writing the line of a record, whose format {@link RecordCodec} describes. Responses to clients
+ * spell timestamps and vector clocks in the same way.
+ */
 public final class FastLineWriter {
     static final byte[] KEY = ascii(RecordFields.BEGINNING + '"');
     static final byte[] SIBLINGS = ascii("\"," + field(RecordFields.SIBLINGS) + '[');
@@ -27,7 +30,7 @@ public final class FastLineWriter {
         return '"' + name + "\":";
     }
 
-    /** The whole line, checksum included. */
+    /** Encodes the whole line, including its checksum. */
     static byte[] encode(String key, Versioned versioned) {
         long expected = FIXED + (long) key.length();
         for (Sibling sibling : versioned.siblings()) {

@@ -26,8 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Reads the usual answer to a get, a put or a list, and the usual event, without a JSON parser: one value for a key, and the members in a node's order. A
- * parser with its maps took a quarter of a batching client's time. Anything else, good or bad, is left to {@link Answers}.
+ * The fast path for reading the usual response to a get, put or list, and the usual watch event. "Usual" means at most
+ * one value for each key, with the members in the order in which a node writes them. Anything else, valid or not, is
+ * left to {@link Answers}.
  */
 public final class FastAnswers extends FastReader {
     private static final byte[] KEY = ascii("{\"key\":");
@@ -46,7 +47,7 @@ public final class FastAnswers extends FastReader {
     private static final byte[] NEXT = ascii(",\"next\":");
     private static final byte[] INCOMPLETE = ascii(",\"incomplete\":true");
 
-    /** The member {@code replicas} by its JSON, of which a cluster has few variants. */
+    /** A cache of the parsed member {@code replicas} by its JSON text, of which a cluster has few variants. */
     private static final Map<String, Replicas> KNOWN_REPLICAS = new ConcurrentHashMap<>();
 
     private static final int MAX_KNOWN = 256;
@@ -65,7 +66,7 @@ public final class FastAnswers extends FastReader {
         begin(json, 0, json.length);
     }
 
-    /** Null unless it is a plain answer about this key. */
+    /** Reads the usual response to a get of this key; returns null for anything else. */
     public static GetResult getOrNull(String key, HttpCall.Answer answer) {
         FastAnswers reader = new FastAnswers(answer.body().getBytes());
         return reader.read(key) && reader.value != null
@@ -80,7 +81,7 @@ public final class FastAnswers extends FastReader {
                 : null;
     }
 
-    /** Null unless it is a plain answer about this key. */
+    /** Reads the usual response to a put of this key; returns null for anything else. */
     public static PutResult putOrNull(String key, HttpCall.Answer answer) {
         FastAnswers reader = new FastAnswers(answer.body().getBytes());
         return reader.read(key)
@@ -95,7 +96,7 @@ public final class FastAnswers extends FastReader {
                 : null;
     }
 
-    /** Null unless it is a plain page. */
+    /** Reads the usual page of a list; returns null for anything else. */
     public static KeyPage pageOrNull(HttpCall.Answer answer) {
         try {
             return new FastAnswers(answer.body().getBytes()).page(answer.partial());
@@ -104,7 +105,7 @@ public final class FastAnswers extends FastReader {
         }
     }
 
-    /** Null unless it is the plain data of an event {@code put}. */
+    /** Reads the usual data of a {@code put} event; returns null for anything else. */
     public static KeyEntry entryOrNull(byte[] json) {
         FastAnswers reader = new FastAnswers(json);
         try {
@@ -125,7 +126,7 @@ public final class FastAnswers extends FastReader {
         return new KeyPage(entries, next, partial, prefixes, incomplete);
     }
 
-    /** The items of an array whose opening bracket was taken. */
+    /** Reads the items of an array, starting after its opening bracket. */
     private <T> List<T> items(Supplier<T> item) {
         List<T> items = new ArrayList<>();
         while (!took(']')) {
@@ -144,7 +145,7 @@ public final class FastAnswers extends FastReader {
         readValue();
         etag = took(ETAG) ? string() : null;
         require(took('}'));
-        // A copy, so that an entry which is kept does not keep its whole page.
+        // Copy the bytes, so that an entry which the application keeps does not retain its whole page.
         byte[] spelt = Arrays.copyOfRange(json, from, at);
         LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", spelt), etag, expires);
         Instant end = expires == null ? null : Instant.parse(expires);
@@ -178,7 +179,7 @@ public final class FastAnswers extends FastReader {
         }
     }
 
-    /** The members that tell of a value. Each may be missing. */
+    /** Reads the value, its content type and its expiry. Each of these members may be missing. */
     private void readValue() {
         byte[] bytes = null;
         boolean isJson = false;
@@ -215,7 +216,7 @@ public final class FastAnswers extends FastReader {
         return number();
     }
 
-    /** The last member. */
+    /** Reads {@code replicas}, which is the last member. */
     private Replicas replicas() {
         int end = lastBrace();
         require(took(REPLICAS) && end - at <= LONGEST_KNOWN);

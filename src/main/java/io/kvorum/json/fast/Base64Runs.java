@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * The JDK's base64 for bytes that others stand around, a few kilobytes a call. Where the JVM vectorizes it, that is after thousands of calls, which
- * whole megabytes would take minutes to make, and no array of a whole value's size is needed in between. Thread-safe.
+ * Base64 for a range of an array, which calls the JDK's codec for a few kilobytes at a time. Where the JVM vectorizes
+ * that codec, it does so only after thousands of calls, which would take minutes with whole megabytes per call. Short
+ * runs also need no temporary array as large as the value. Thread-safe.
  */
 final class Base64Runs {
     static final int GROUP_BYTES = 3;
@@ -16,12 +17,12 @@ final class Base64Runs {
 
     private Base64Runs() {}
 
-    /** Letters that so many bytes take, padding included. */
+    /** The number of base64 letters for this many bytes, including padding. */
     static int letters(int bytes) {
         return Math.multiplyExact((bytes + GROUP_BYTES - 1) / GROUP_BYTES, GROUP_LETTERS);
     }
 
-    /** Writes the {@link #letters} of the bytes, and returns where they end. */
+    /** Encodes the bytes, and returns the index after the last letter. */
     static int encode(byte[] bytes, int from, int to, byte[] into, int intoFrom) {
         byte[] run = new byte[Math.min(RUN_BYTES, to - from)];
         byte[] letters = new byte[letters(run.length)];
@@ -38,7 +39,7 @@ final class Base64Runs {
         return end;
     }
 
-    /** Null when the letters are not base64. Their padding may be missing. */
+    /** Decodes the letters, whose padding may be missing. Returns null if they are not base64. */
     static byte[] decodeOrNull(byte[] letters, int from, int to) {
         int runs = Math.max(0, to - from - 1) / RUN_LETTERS;
         try {

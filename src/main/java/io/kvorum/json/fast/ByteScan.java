@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Looks through bytes eight at a time: values have up to megabytes, and a loop over single bytes takes a millisecond for each.
- * By the bit tricks of Henry S. Warren, Hacker's Delight, section 6-1. Thread-safe.
+ * Searches that examine eight bytes at a time. Values have up to megabytes, and a loop over single bytes takes a
+ * millisecond per megabyte. The bit tricks are from Henry S. Warren, Hacker's Delight, section 6-1. Thread-safe.
  */
 public final class ByteScan {
     private static final VarHandle EIGHT = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -20,12 +20,12 @@ public final class ByteScan {
 
     private ByteScan() {}
 
-    /** Whether a byte, or a character, stands for itself in JSON and in UTF-8. */
+    /** Whether a byte or character is printable ASCII that a JSON string need not escape. */
     public static boolean isPlain(int c) {
         return c >= ' ' && c < 0x7f && c != '"' && c != '\\';
     }
 
-    /** Where the first byte is that does not stand for itself in JSON, {@code to} when there is none. */
+    /** The index of the first byte for which {@link #isPlain} is false, or {@code to} if there is none. */
     public static int plainEnd(byte[] bytes, int from, int to) {
         int at = from;
         while (at <= to - Long.BYTES) {
@@ -42,7 +42,7 @@ public final class ByteScan {
         return at;
     }
 
-    /** Where the first byte is that a JSON string must escape, {@code to} when there is none. */
+    /** The index of the first byte that a JSON string must escape, or {@code to} if there is none. */
     public static int verbatimEnd(byte[] bytes, int from, int to) {
         int at = from;
         while (at <= to - Long.BYTES) {
@@ -59,9 +59,10 @@ public final class ByteScan {
     }
 
     /**
-     * As {@link #verbatimEnd}, and copies the bytes up to there.
+     * Like {@link #verbatimEnd}, but also copies the bytes before that index.
      *
-     * @param into has room for all bytes up to {@code to}; that room may be overwritten behind the copy too
+     * @param into has space for all bytes up to {@code to}. The part of that space after the copy may be overwritten
+     *     too
      */
     public static int copyVerbatim(byte[] bytes, int from, int to, byte[] into, int intoFrom) {
         int shift = intoFrom - from;
@@ -82,15 +83,16 @@ public final class ByteScan {
     }
 
     /**
-     * Where the quote is that ends a JSON string, {@code to} when there is none. Escapes are not checked, and do not slow it down.
+     * The index of the quote that ends a JSON string, or {@code to} if there is none. Escapes are not checked, and do
+     * not slow the search down.
      *
-     * @param from behind the opening quote
+     * @param from the index after the opening quote
      */
     public static int closingQuote(byte[] json, int from, int to) {
         int at = from;
         while (at < to) {
             if (at - from >= 2 && at <= to - Long.BYTES) {
-                // A quote behind exactly one backslash is escaped. Longer rows of backslashes are rare, and counted
+                // A quote after exactly one backslash is escaped. Longer runs of backslashes are rare, and are counted
                 // below.
                 long escaped = matches(json, at - 1, BACKSLASHES) & ~matches(json, at - 2, BACKSLASHES);
                 long found = matches(json, at, QUOTES) & ~escaped;
@@ -116,7 +118,7 @@ public final class ByteScan {
         return (at - row) % 2 == 1;
     }
 
-    /** Marks those of eight bytes that equal the pattern's, and unlike {@link #zeros} no others. */
+    /** Marks each of eight bytes that equals the pattern's byte. Unlike {@link #zeros}, this marks no other bytes. */
     private static long matches(byte[] bytes, int at, long pattern) {
         long differences = (long) EIGHT.get(bytes, at) ^ pattern;
         return ~(((differences & ~HIGH_BITS) + ~HIGH_BITS) | differences) & HIGH_BITS;
@@ -131,17 +133,17 @@ public final class ByteScan {
         return ((eight - SPACES) & ~eight & HIGH_BITS) | zeros(eight ^ QUOTES) | zeros(eight ^ BACKSLASHES);
     }
 
-    /** Not 0 when a byte is 0. */
+    /** Returns a nonzero value if any of the eight bytes is 0. */
     private static long zeros(long eight) {
         return (eight - ONES) & ~eight & HIGH_BITS;
     }
 
-    /** The place of the first byte that is marked. A borrow may mark bytes behind it wrongly, but none before. */
+    /** The offset of the first marked byte. A borrow may wrongly mark later bytes, but never earlier ones. */
     private static int first(long marks) {
         return Long.numberOfTrailingZeros(marks) / Byte.SIZE;
     }
 
-    /** Where the byte is first, {@code to} when it is nowhere. */
+    /** The index of the first occurrence of the byte, or {@code to} if there is none. */
     public static int indexOf(byte[] bytes, int from, int to, byte wanted) {
         long pattern = (wanted & 0xff) * ONES;
         int at = from;
@@ -158,13 +160,13 @@ public final class ByteScan {
         return at;
     }
 
-    /** Whether the piece stands at this place, which may lie beyond the end. */
+    /** Whether the piece occurs at this index, which may lie beyond the end of the array. */
     public static boolean hasAt(byte[] bytes, int at, byte[] piece) {
         if (at > bytes.length - piece.length) {
             return false;
         }
-        // Pieces are names of members. Two overlapping words compare most of them sooner than a call of Arrays.equals
-        // begins.
+        // Pieces are member names. For most of them, comparing two overlapping words takes less time than the overhead
+        // of calling Arrays.equals.
         int last = piece.length - Long.BYTES;
         if (last >= 0 && last <= Long.BYTES) {
             return (long) EIGHT.get(bytes, at) == (long) EIGHT.get(piece, 0)
@@ -178,7 +180,7 @@ public final class ByteScan {
         return asciiEnd(bytes, 0, bytes.length) == bytes.length;
     }
 
-    /** Where the first byte from 0x80 on is, {@code to} when there is none. */
+    /** The index of the first byte that is 0x80 or higher, or {@code to} if there is none. */
     static int asciiEnd(byte[] bytes, int from, int to) {
         int at = from;
         while (at <= to - Long.BYTES) {

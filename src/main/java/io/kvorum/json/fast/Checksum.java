@@ -26,7 +26,7 @@ public final class Checksum {
         return sealed;
     }
 
-    /** The same where the object lies, with room for the checksum behind it. */
+    /** Like {@link #seal}, but in place. The array must have space for the checksum after the object. */
     public static void sealInPlace(byte[] bytes, int from, int to) {
         writeSuffix(bytes, to, of(bytes, from, to - from));
     }
@@ -61,7 +61,10 @@ public final class Checksum {
         return line[at] == '"' && line[at + 1] == '}';
     }
 
-    /** Where the first checksum after {@code from} ends, if it is whole; -1 without one. Whether it matches is not said. */
+    /**
+     * The index after the first complete checksum at or after {@code from}, or -1 if there is none. The checksum is not
+     * verified.
+     */
     public static int endOfSealed(byte[] bytes, int from) {
         for (int at = from; at <= bytes.length - SUFFIX_LENGTH; at++) {
             if (Arrays.equals(bytes, at, at + PREFIX.length, PREFIX, 0, PREFIX.length)) {

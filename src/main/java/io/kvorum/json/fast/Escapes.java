@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** The escapes of JSON strings (RFC 8259, section 7). They are written as Jackson writes them, which stored lines rely on. */
 public final class Escapes {
-    /** Bytes of an escape with digits. */
+    /** The length of an escape with hex digits. */
     public static final int LONGEST = 6;
 
     private static final int SHORTEST = 2;
@@ -30,7 +30,7 @@ public final class Escapes {
 
     private Escapes() {}
 
-    /** Writes the shortest escape of a character, and returns where it ends. */
+    /** Writes the shortest escape of a character, and returns the index after it. */
     static int put(char c, byte[] into, int at) {
         into[at] = '\\';
         if (c < LETTERS.length && LETTERS[c] != 0) {
@@ -44,7 +44,10 @@ public final class Escapes {
         return at + LONGEST;
     }
 
-    /** What the escape at this place says, a pair of surrogates counting as one; negative for no escape, or half of a pair. */
+    /**
+     * The code point of the escape at this index, where a surrogate pair counts as one escape. Negative if there is no
+     * escape, or only half of a pair.
+     */
     public static int codePointAt(byte[] json, int at, int to) {
         if (to - at < SHORTEST || json[at] != '\\') {
             return NONE;
@@ -62,7 +65,7 @@ public final class Escapes {
         return Character.isSurrogatePair((char) first, second) ? Character.toCodePoint((char) first, second) : NONE;
     }
 
-    /** What an escape with digits says that begins there; negative when there is none. */
+    /** The UTF-16 unit of the hex escape at this index; negative if there is none. */
     private static int unitAt(byte[] json, int at, int to) {
         if (to - at < LONGEST || json[at] != '\\' || json[at + 1] != 'u') {
             return NONE;
@@ -77,12 +80,15 @@ public final class Escapes {
         return unit;
     }
 
-    /** Bytes of the escape that {@link #codePointAt} has read. */
+    /** The length of the escape that {@link #codePointAt} has read. */
     public static int length(byte[] json, int at, int codePoint) {
         return json[at + 1] != 'u' ? SHORTEST : LONGEST * Character.charCount(codePoint);
     }
 
-    /** Whether the character that {@link #codePointAt} has read needs an escape, and {@link #put} writes this one. */
+    /**
+     * Whether the character that {@link #codePointAt} has read needs an escape, and is spelled as {@link #put} spells
+     * it.
+     */
     static boolean isCanonical(byte[] json, int at, int codePoint) {
         return json[at + 1] != 'u'
                 ? codePoint != '/'

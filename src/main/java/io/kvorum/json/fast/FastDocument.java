@@ -1,11 +1,15 @@
 package io.kvorum.json.fast;
 
 /**
- * Checks a JSON document (RFC 8259) where it lies, without a parser. It accepts only what {@code JsonSource} accepts too. Whatever
- * comes near one of the parser's limits, good or bad, is left to the parser, which also says what is wrong. Thread-safe.
+ * The fast path for validating a JSON document (RFC 8259) in place. It accepts only what {@code JsonSource} accepts
+ * too. A document that comes near one of the parser's limits, valid or not, is left to the parser, which also says what
+ * is wrong. Thread-safe.
  */
 public final class FastDocument {
-    /** The result of {@link #end} for what is left to the parser. It lies beyond all bytes, so each later step fails too. */
+    /**
+     * The result of {@link #end} for input that is left to the parser. As an index it lies beyond any array, so each
+     * later step fails too.
+     */
     public static final int NOT_FAST = Integer.MAX_VALUE;
 
     private static final int DEEPEST = Long.SIZE;
@@ -18,9 +22,12 @@ public final class FastDocument {
 
     private FastDocument() {}
 
-    /** Where the value ends that begins at this place, or {@link #NOT_FAST}. The caller checks what follows it. */
+    /**
+     * The index after the value that begins at {@code from}, or {@link #NOT_FAST}. The caller checks what follows the
+     * value.
+     */
     public static int end(byte[] json, int from) {
-        // One bit for each open object or array, the innermost lowest; set for an object.
+        // A stack with one bit for each open object (1) or array (0). The innermost is the lowest bit.
         long objects = 0;
         int depth = 0;
         int at = from;
@@ -59,7 +66,7 @@ public final class FastDocument {
         return (objects & 1) != 0 ? '}' : ']';
     }
 
-    /** Where the first byte from this place on is that is no white space. */
+    /** The index of the first byte at or after {@code from} that is not white space. */
     public static int spaceEnd(byte[] json, int from) {
         int at = from;
         while (at < json.length && isSpace(json[at])) {
@@ -72,7 +79,7 @@ public final class FastDocument {
         return b <= ' ' && (b == ' ' || b == '\n' || b == '\r' || b == '\t');
     }
 
-    /** Passes a member's name and colon. */
+    /** Skips a member's name and colon. */
     private static int nameEnd(byte[] json, int from) {
         int end = textEnd(json, behind(json, from, '"'));
         return end - from > LONGEST_NAME ? NOT_FAST : spaceEnd(json, behind(json, spaceEnd(json, end), ':'));
@@ -88,7 +95,7 @@ public final class FastDocument {
         };
     }
 
-    /** From behind the opening quote to behind the closing one. */
+    /** Skips from after a string's opening quote to after its closing quote. */
     private static int textEnd(byte[] json, int from) {
         int at = ByteScan.verbatimEnd(json, from, json.length);
         while (!has(json, at, '"')) {
@@ -113,7 +120,7 @@ public final class FastDocument {
         return at - from > LONGEST_NUMBER ? NOT_FAST : at;
     }
 
-    /** Passes one digit or more. */
+    /** Skips one or more digits. */
     private static int digitsEnd(byte[] json, int from) {
         int at = from;
         while (at < json.length && json[at] >= '0' && json[at] <= '9') {

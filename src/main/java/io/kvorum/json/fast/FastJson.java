@@ -4,8 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Bytes of JSON in the making, without a generator: values go from bytes to bytes. All is spelt as Jackson's generator spells it, because
- * the lines of released builds were written by that. Used by one thread.
+ * A growing buffer for writing JSON without a generator, so that values are copied from bytes to bytes. Everything is
+ * spelled as Jackson's generator spells it, because released versions wrote their lines with that generator. Used by
+ * one thread.
  */
 public final class FastJson {
 
@@ -24,39 +25,37 @@ public final class FastJson {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Room for so many bytes of values, as base64 or as text with some escapes. */
+    /** An estimate of the capacity that this many bytes of values need, as base64 or as text with some escapes. */
     public static int capacityFor(long valueBytes) {
         return (int) Math.min(valueBytes + valueBytes / 3, Integer.MAX_VALUE / 2);
     }
 
-    /** What was put; nothing may be put any more. */
+    /** Returns the content. Nothing may be appended afterwards. */
     public byte[] toBytes() {
         return at == bytes.length ? bytes : Arrays.copyOf(bytes, at);
     }
 
-    /** What was put, without its last brace, closed by its checksum. */
+    /** Returns the content, which must be an object without its last brace, closed by its {@link Checksum}. */
     public byte[] sealed() {
         return Checksum.seal(bytes, at);
     }
 
-    /** Closes with a checksum, where it lies, what was put from there on. */
+    /** Closes the object that begins at this index with its {@link Checksum}, in place. */
     public void seal(int from) {
         ensure(Checksum.SUFFIX_LENGTH);
         Checksum.sealInPlace(bytes, from, at);
         at += Checksum.SUFFIX_LENGTH;
     }
 
-    /** Forgets what was put. */
     public void clear() {
         at = 0;
     }
 
-    /** Bytes that were put. */
     public int length() {
         return at;
     }
 
-    /** What was put, at the beginning of an array; until something is put again. */
+    /** The backing array, whose first {@link #length} bytes are the content. Valid until the next append. */
     public byte[] bytes() {
         return bytes;
     }
@@ -66,19 +65,19 @@ public final class FastJson {
         bytes[at++] = (byte) c;
     }
 
-    /** Puts JSON as it is. */
+    /** Appends a piece of JSON unchanged. */
     public void put(byte[] piece) {
         put(piece, 0, piece.length);
     }
 
-    /** The same for JSON that other bytes may stand around. */
+    /** Appends a range of bytes unchanged. */
     public void put(byte[] source, int from, int to) {
         ensure(to - from);
         System.arraycopy(source, from, bytes, at, to - from);
         at += to - from;
     }
 
-    /** Puts a text in valid UTF-8, without quotes. Only what JSON demands is escaped. */
+    /** Appends text that is valid UTF-8, without quotes. Only the characters that JSON requires are escaped. */
     public void putText(byte[] text) {
         putText(text, 0, text.length);
     }
@@ -98,7 +97,10 @@ public final class FastJson {
         }
     }
 
-    /** Puts a text, without quotes. Unlike in bytes, a character beyond U+FFFF becomes the escapes of its two surrogates. */
+    /**
+     * Appends text, without quotes. Unlike {@link #putText(byte[])}, this escapes a character beyond U+FFFF as its two
+     * surrogates.
+     */
     public void putText(String text) {
         ensure(text.length());
         byte[] into = bytes;
@@ -126,7 +128,7 @@ public final class FastJson {
         }
     }
 
-    /** As {@link #putText(String)}, for a text that is at hand in UTF-8. */
+    /** Like {@link #putText(String)}, for text that the caller has in UTF-8. */
     public void putAsString(byte[] text, int from, int to) {
         if (ByteScan.plainEnd(text, from, to) == to) {
             put(text, from, to);
@@ -135,16 +137,17 @@ public final class FastJson {
         }
     }
 
-    /** Puts bytes in padded base64, without quotes. */
+    /** Appends bytes in padded base64, without quotes. */
     public void putBase64(byte[] source, int from, int to) {
         ensure(Base64Runs.letters(to - from));
         at = Base64Runs.encode(source, from, to, bytes, at);
     }
 
     /**
-     * Puts a value as text if it is valid UTF-8, else in base64, behind the piece of JSON that belongs before that form.
+     * Appends {@code beforeText} and the value as text if the value is valid UTF-8. Otherwise appends
+     * {@code beforeBase64} and the value in base64.
      *
-     * @return whether it is text
+     * @return whether the value is text
      */
     public boolean putTextOrBase64(byte[] value, int from, int to, byte[] beforeText, byte[] beforeBase64) {
         int plainEnd = ByteScan.plainEnd(value, from, to);
@@ -160,14 +163,14 @@ public final class FastJson {
         return isText;
     }
 
-    /** Puts the comma before a member or an item, unless it is the first of its object or array. */
+    /** Appends the comma before a member or an item, unless that is the first of its object or array. */
     public void putComma() {
         if (bytes[at - 1] != '{' && bytes[at - 1] != '[') {
             put(',');
         }
     }
 
-    /** Begins a member; its value follows. */
+    /** Begins a member. The caller appends its value. */
     public void putName(String name) {
         putComma();
         put('"');
@@ -176,7 +179,7 @@ public final class FastJson {
         put(':');
     }
 
-    /** Puts a member: a number or a flag as it is, anything else as a string. */
+    /** Appends a member. A number or a boolean is written without quotes, and anything else as a string. */
     public void putMember(String name, Object value) {
         putName(name);
         if (value instanceof Number || value instanceof Boolean) {
@@ -188,12 +191,14 @@ public final class FastJson {
         }
     }
 
-    /** Puts a number that is not negative. */
+    /** Appends a number that is not negative. */
     public void put(long number) {
         putDigits(number, digits(number));
     }
 
-    /** Two digits a division, with leading zeros where the number has fewer. */
+    /**
+     * Appends a number, padded with leading zeros to this many digits (at most 19). Each division yields two digits.
+     */
     public void putDigits(long number, int digits) {
         ensure(LONGEST_NUMBER);
         long rest = number;
@@ -219,7 +224,7 @@ public final class FastJson {
 
     private void ensure(int more) {
         if (bytes.length - at < more) {
-            // With room to spare behind a long text too, or each of its first escapes would copy the array.
+            // Leave spare capacity after a long text too. Otherwise each of its first escapes would copy the array.
             bytes = Arrays.copyOf(bytes, Math.addExact(Math.max(2 * at, MIN), Math.addExact(more, more / 4)));
         }
     }

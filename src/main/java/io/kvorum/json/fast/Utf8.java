@@ -2,9 +2,10 @@ package io.kvorum.json.fast;
 
 import java.nio.charset.StandardCharsets;
 
-/** Strict UTF-8: what is not valid is refused, never replaced. */
+/** Strict UTF-8: invalid input is refused, never replaced. */
 public final class Utf8 {
-    // The states of an automaton for table 3-7 of the Unicode standard. Each is also the place of its six bits in NEXT.
+    // The states of an automaton for table 3-7 of the Unicode standard. Each state is also the offset of its six bits
+    // in NEXT.
     private static final int BROKEN = 0;
     private static final int WHOLE = 6;
     private static final int ONE_MORE = 12;
@@ -19,7 +20,7 @@ public final class Utf8 {
     /** For each byte, the state that follows each state. A step is one shift, so mixed scripts cause no mispredicted branches. */
     private static final long[] NEXT = new long[256];
 
-    /** So many bytes go through the automaton before ASCII is skipped again. */
+    /** The number of bytes that go through the automaton before ASCII is skipped again. */
     private static final int RUN = 64;
 
     private static final char REPLACEMENT = 0xfffd;
@@ -63,7 +64,7 @@ public final class Utf8 {
         return isValid(bytes, 0, bytes.length);
     }
 
-    /** The same for bytes that others may stand around. */
+    /** Whether a range of bytes is valid UTF-8. */
     public static boolean isValid(byte[] bytes, int from, int to) {
         long state = WHOLE;
         int at = ByteScan.asciiEnd(bytes, from, to);
@@ -78,7 +79,7 @@ public final class Utf8 {
         return state == WHOLE;
     }
 
-    /** Writes a code point that is no surrogate, and returns where it ends. */
+    /** Writes a code point that is not a surrogate, and returns the index after it. */
     public static int put(int codePoint, byte[] into, int from) {
         if (codePoint < 0x80) {
             into[from] = (byte) codePoint;
@@ -93,7 +94,8 @@ public final class Utf8 {
     }
 
     /**
-     * Compares two texts by their bytes in UTF-8. The order of strings is another one: surrogates stand before U+E000 there.
+     * Compares two texts by their UTF-8 bytes. {@link String#compareTo} differs, because it sorts surrogates before
+     * U+E000.
      */
     public static int compare(String one, String other) {
         int common = Math.min(one.length(), other.length());
@@ -109,9 +111,9 @@ public final class Utf8 {
     }
 
     /**
-     * Gives back text that UTF-8 can carry.
+     * Returns the text if UTF-8 can encode it.
      *
-     * @throws IllegalArgumentException when it has an unpaired surrogate
+     * @throws IllegalArgumentException if the text has an unpaired surrogate
      */
     public static String requireEncodable(String text) {
         for (int i = 0; i < text.length(); i++) {
