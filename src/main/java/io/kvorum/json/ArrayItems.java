@@ -63,14 +63,14 @@ public final class ArrayItems {
      * @throws KvorumException INVALID_REQUEST if the bytes are not valid JSON in UTF-8
      */
     public boolean check(int bytes) {
-        boolean isWhole = parser == null ? checkPlain(bytes) : parse(bytes);
+        boolean isWhole = parser == null ? checkFast(bytes) : parse(bytes);
         if (isWhole) {
             at = ByteScan.indexOf(json, 0, json.length, (byte) '[') + 1;
         }
         return isWhole;
     }
 
-    private boolean checkPlain(int bytes) {
+    private boolean checkFast(int bytes) {
         long stop = (long) at + bytes;
         while (at < stop) {
             int end = FastDocument.spaceEnd(json, FastDocument.end(json, FastDocument.spaceEnd(json, at)));
@@ -117,10 +117,7 @@ public final class ArrayItems {
 
     /** The next item, or null after the last. May be called only once the whole array has been checked. */
     public byte[] take() {
-        int from = at;
-        while (json[from] <= ' ' && json[from] > 0) {
-            from++;
-        }
+        int from = FastDocument.spaceEnd(json, at);
         if (json[from] == ']') {
             return null;
         }
@@ -135,20 +132,12 @@ public final class ArrayItems {
         int end = from;
         while (open > 0 || (json[end] != ',' && json[end] != ']')) {
             switch (json[end]) {
-                case '"' -> end = endOfText(end + 1);
+                case '"' -> end = ByteScan.closingQuote(json, end + 1, json.length);
                 case '{', '[' -> open++;
                 case '}', ']' -> open--;
                 default -> {}
             }
             end++;
-        }
-        return end;
-    }
-
-    private int endOfText(int from) {
-        int end = ByteScan.verbatimEnd(json, from, json.length);
-        while (json[end] != '"') {
-            end = ByteScan.verbatimEnd(json, json[end] == '\\' ? end + 2 : end + 1, json.length);
         }
         return end;
     }

@@ -6,7 +6,6 @@ import io.kvorum.replication.RecentKeys;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.Retention;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
@@ -25,7 +24,7 @@ import java.util.function.Predicate;
 
 /**
  * Hinted handoff: keeps in memory the records that a replica missed (hints), and delivers them with exponential backoff
- * until the replica accepts them or they are too old ({@link Retention#holdsOldValue}). This node gets hints too, when
+ * until the replica accepts them or they are too old ({@code Retention.holdsOldValue}). This node gets hints too, when
  * its full disk made it drop a write that other replicas have.
  *
  * <p>Delivery is best effort: the number of hints is bounded ({@code limits.hintRecords}), and a restart loses them.
