@@ -3,9 +3,9 @@ package io.kvorum.storage.engine;
 import io.kvorum.version.Record;
 
 /**
- * What a write or merge left behind.
+ * The result of a write or merge, which may not be durable yet.
  *
- * @param record the state of the key after it
- * @param sequence give it to {@link Appender#whenDurable}; 0 when the state was durable already
+ * @param record the key's state after the write
+ * @param sequence the argument for {@link Appender#whenDurable}; 0 if the state was already durable
  */
 public record Appended(Record record, long sequence) {}

@@ -24,13 +24,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The write path. Confined to the storage loop. A write takes these steps:
+ * The write path. Used on the store's thread. A write takes these steps:
  *
  * <ol>
- *   <li>{@link #write}, {@link #changeExpiry} or {@link #merge} computes the key's next record from its newest state, which includes
- *       pending writes.
+ *   <li>{@link #write}, {@link #changeExpiry} or {@link #merge} computes the key's next record from its newest state,
+ *       which includes pending writes.
  *   <li>{@link #append} hands the record to the {@link Wal}, and keeps it as pending until its group commit is durable.
- *   <li>{@link #committed} moves the record into the {@link Store}, where reads see it, and {@link #whenDurable} calls back.
+ *   <li>{@link #committed} moves the record into the {@link Store}, where reads see it, and {@link #whenDurable} calls
+ *       back.
  * </ol>
  *
  * <p>Reads and snapshots see only durable state, so a failed group commit has nothing to undo.
@@ -61,15 +62,18 @@ public final class Appender {
     }
 
     /**
-     * Creates a new version of a key on this replica: mints a dot and a timestamp on top of the newest state, and appends the result.
+     * Creates a new version of a key on this replica: mints a dot and a timestamp on top of the newest state, and
+     * appends the result.
      *
      * @param valueOrNull null writes a tombstone
      * @param contextOrNull the versions that the client had seen, or null if it sent no context
      * @param attributes the metadata stored with the value
      * @param expiryOrNull when the value expires, or null if it never does
-     * @param window the allowed timestamps. If the window is exact and the newest state is not older, that state is returned unchanged
-     * @throws KvorumException if the write was rejected and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED, TOO_MANY_SIBLINGS,
-     *     CLOCK_SKEW, TOO_LARGE, NOT_READY, KEY_RESERVED, or ID_TOO_OLD for a timestamp outside the window
+     * @param window the allowed timestamps. If the window is exact and the newest state is not older, that state is
+     *     returned unchanged
+     * @throws io.kvorum.failure.KvorumException if the write was rejected and nothing was appended: DISK_FULL,
+     *     MEMORY_FULL, OVERLOADED, TOO_MANY_SIBLINGS, CLOCK_SKEW, TOO_LARGE, NOT_READY, KEY_RESERVED, or ID_TOO_OLD for
+     *     a timestamp outside the window
      */
     public Appended write(
             String key,
@@ -111,9 +115,10 @@ public final class Appender {
     /**
      * Writes an existing value again with a different expiry.
      *
-     * <p>A concurrent write must win, wherever it is minted, because it brings a new value while this write repeats an old one. The
-     * timestamp is therefore older than any write that may be in progress: it is the value's own, unless that is so old that tombstones of
-     * the same age may soon be purged. A value that has been replaced meanwhile stays replaced, as if this change had come just before.
+     * <p>A concurrent write must win, wherever it is minted, because it brings a new value while this write repeats an
+     * old one. The timestamp is therefore older than any write that may be in progress: it is the value's own, unless
+     * that is so old that tombstones of the same age may soon be purged. A value that has been replaced meanwhile stays
+     * replaced, as if this change had come just before.
      *
      * @param repeated the dot of the write that created the value
      * @param context the context that was read with the value
@@ -147,12 +152,13 @@ public final class Appender {
     }
 
     /**
-     * Reconciles a record from another replica with the newest state. If nothing changes, nothing is appended, and the result has the
-     * sequence number of the pending write that holds the state.
+     * Reconciles a record from another replica with the newest state. If nothing changes, nothing is appended, and the
+     * result has the sequence number of the pending write that holds the state.
      *
      * @param incoming a record whose checksum has been verified
-     * @throws KvorumException if the record was rejected and nothing was appended: DISK_FULL, MEMORY_FULL, OVERLOADED, CLOCK_SKEW,
-     *     TOO_LARGE, NOT_READY. KEY_RESERVED means that the record must not be acknowledged, although part of it may have been kept
+     * @throws io.kvorum.failure.KvorumException if the record was rejected and nothing was appended: DISK_FULL,
+     *     MEMORY_FULL, OVERLOADED, CLOCK_SKEW, TOO_LARGE, NOT_READY. KEY_RESERVED means that the record must not be
+     *     acknowledged, although part of it may have been kept
      */
     public Appended merge(Record incoming) {
         state.requireOpen();
@@ -160,9 +166,10 @@ public final class Appender {
     }
 
     /**
-     * Like {@link #merge}, for a record that another node hands over or has kept for this node. Any timestamp is accepted: a clock was wrong
-     * when such a record was written, and rejecting it would keep this node from ever holding its data. A promise does not block the record
-     * either, because no write is acknowledged on the strength of this call.
+     * Like {@link #merge}, for a record that another node hands over or has kept for this node. Any timestamp is
+     * accepted: a clock was wrong when such a record was written, and rejecting it would keep this node from ever
+     * holding its data. A promise does not block the record either, because no write is acknowledged on the strength of
+     * this call.
      */
     public Appended receive(Record incoming) {
         state.requireOpen();
@@ -227,10 +234,12 @@ public final class Appender {
     }
 
     /**
-     * Calls back once all writes up to a sequence number are as durable as the fsync policy promises, at once if the outcome is known.
+     * Calls back once all writes up to a sequence number are as durable as the fsync policy promises, at once if the
+     * outcome is known.
      *
      * @param sequence from {@link Appended}; 0 is always durable
-     * @param done receives null, or a {@link KvorumException}: DISK_FULL if the write was dropped, OUTCOME_UNKNOWN if the disk failed
+     * @param done receives null, or a {@code KvorumException}: DISK_FULL if the write was dropped, OUTCOME_UNKNOWN if
+     *     the disk failed
      */
     public void whenDurable(long sequence, Consumer<Throwable> done) {
         if (sequence == 0) {
@@ -240,7 +249,10 @@ public final class Appender {
         }
     }
 
-    /** Sets an observer that sees the records of each group commit while the store still holds the records that they replace. */
+    /**
+     * Sets an observer that sees the records of each group commit while the store still holds the records that they
+     * replace.
+     */
     public void beforeCommit(Consumer<List<Record>> observer) {
         beforeCommit = observer;
     }

@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The store's use of memory and disk space: rejects writes that do not fit, and reports how much capacity is left. Confined to the storage
- * loop, except where a method says otherwise.
+ * The store's use of memory and disk space: rejects writes that do not fit, and reports how much capacity is left. Used
+ * on the store's thread, except where a method says otherwise.
  */
 public final class Capacity {
     /** Capacity is low when the records could not grow by their size divided by this number. */
@@ -50,7 +50,10 @@ public final class Capacity {
         guards.space().require(wal.pendingBytes(), addsValue);
     }
 
-    /** Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the disk. */
+    /**
+     * Checks that the store can take a record, and returns the heap bytes that the record uses while it waits for the
+     * disk.
+     */
     long admit(Record record, Record heldOrNull) {
         if (guards.table() != null) {
             guards.table().requireRoom();
@@ -60,8 +63,8 @@ public final class Capacity {
     }
 
     /**
-     * Returns the prefixes whose tombstones should be purged early: the empty prefix if memory or disk is nearly full, and otherwise the
-     * prefixes of the quotas that are nearly full.
+     * Returns the prefixes whose tombstones should be purged early: the empty prefix if memory or disk is nearly full,
+     * and otherwise the prefixes of the quotas that are nearly full.
      *
      * @param down the members that prevent a purge; until the next call, MEMORY_FULL and DISK_FULL failures name them
      */
@@ -89,7 +92,10 @@ public final class Capacity {
         return store.size() - store.liveKeys();
     }
 
-    /** Runs a write. If the write fails for lack of capacity while down members prevent a purge, the failure names those members. */
+    /**
+     * Runs a write. If the write fails for lack of capacity while down members prevent a purge, the failure names those
+     * members.
+     */
     <T> T explainingRefusal(Supplier<T> append) {
         try {
             return append.get();
@@ -119,15 +125,18 @@ public final class Capacity {
         return memory.memoryLimit();
     }
 
-    /** Bytes left for records before writes that need more are rejected; negative beyond the limit. Callable from any thread. */
+    /**
+     * Bytes left for records before writes that need more are rejected; negative beyond the limit. Callable from any
+     * thread.
+     */
     public long freeRecordMemory() {
         return recordMemoryLimit() - recordMemory();
     }
 
     /**
-     * Heap bytes that requests must leave to the records and to the writes that wait for the disk. Off-heap memory is never released, and
-     * responses allocate their buffers there too. So once any record has been off the heap, requests get no more than on a full node.
-     * Callable from any thread.
+     * Heap bytes that requests must leave to the records and to the writes that wait for the disk. Off-heap memory is
+     * never released, and responses allocate their buffers there too. So once any record has been off the heap,
+     * requests get no more than on a full node. Callable from any thread.
      */
     public long takenMemory() {
         long minimum = memory.hasLeftHeap() ? settings.memory().recordBytes() : 0;

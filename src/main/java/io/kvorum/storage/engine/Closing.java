@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The end of a store: closes its files and tells everybody who asked, also those who ask later, how that went. */
+/**
+ * The last step of a store's shutdown. It closes the files and reports the outcome to every caller, including those
+ * that ask later.
+ */
 final class Closing {
     private final Disk disk;
     private final Background background;
@@ -24,7 +27,9 @@ final class Closing {
         this.writer = writer;
     }
 
-    /** True for the one who has to see to it that it ends. */
+    /**
+     * Registers a callback for the outcome. Returns true to the first caller only, which must carry out the shutdown.
+     */
     boolean join(Consumer<Throwable> done) {
         if (ended) {
             done.accept(outcome);
@@ -34,7 +39,7 @@ final class Closing {
         return waiting.size() == 1;
     }
 
-    /** Has everything on disk, the mark of a clean shutdown last. */
+    /** Makes everything durable and closes the log. The clean shutdown marker is written last. */
     void cleanly(Identity identity, CleanMarker marker) {
         background.run(
                 () -> {
@@ -48,7 +53,7 @@ final class Closing {
                 this::end);
     }
 
-    /** Leaves everything as it is. */
+    /** Closes the log after a fatal failure, without writing anything. */
     void after(Throwable fatal) {
         background.run(
                 () -> {

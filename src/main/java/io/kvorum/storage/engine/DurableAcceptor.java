@@ -12,8 +12,9 @@ import io.kvorum.version.Versioned;
 import java.util.function.Consumer;
 
 /**
- * The storage side of the Paxos acceptor. {@link Acceptor} decides whether a ballot may be promised or a value accepted; this class applies
- * those rules to the key's newest state and appends the outcome to the log. Confined to the storage loop.
+ * The storage side of the Paxos acceptor. {@link Acceptor} decides whether a ballot may be promised or a value
+ * accepted; this class applies those rules to the key's newest state and appends the outcome to the log. Used on the
+ * store's thread.
  */
 public final class DurableAcceptor {
     private final EngineState state;
@@ -38,7 +39,7 @@ public final class DurableAcceptor {
      * Votes on one Paxos message. The caller must not send the vote before it is durable.
      *
      * @param wallMillis the time on this node's clock
-     * @throws KvorumException as {@link Appender#merge} does; nothing was appended then
+     * @throws io.kvorum.failure.KvorumException as {@link Appender#merge} does; nothing was appended then
      */
     public PendingVote vote(Step step, long wallMillis) {
         state.requireOpen();

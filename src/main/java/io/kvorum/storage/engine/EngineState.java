@@ -4,7 +4,10 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import java.util.function.Consumer;
 
-/** Whether the engine still accepts changes. It stops doing so when it is closed or its disk fails. Confined to the storage loop. */
+/**
+ * Whether the engine still accepts changes. It stops doing so when it is closed or its disk fails. Used on the store's
+ * thread.
+ */
 final class EngineState {
     private boolean stopping;
     private Throwable fatal;

@@ -12,18 +12,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Does lists of keys step by step, one after another, so that nothing else on the loop waits for more than a step. Most take a single
- * one; the first, for which the index is made, takes many. Short lists that have queued up share a step: at one list for each pause,
- * a queue would never empty while clients keep listing. Used on the owner's loop.
+ * The queue of key listings. It runs them one after another in bounded steps, so that other work on the loop never
+ * waits for more than one step. Most listings take a single step; the first, which builds the index, takes many. Short
+ * listings that have queued up share a step, because at one listing per pause the queue would never drain while clients
+ * keep listing. Used on the store's thread.
  */
 public final class Lists {
     private static final int MAX_WAITING = 1_000;
-    /** Tasks that follow at once would run before the loop looks at its sockets again. */
+    /** The pause between steps. A task scheduled without delay would run before the loop polls its sockets again. */
     private static final int PAUSE_MILLIS = 1;
 
-    /** A step takes no further list once its pages have so many keys. */
+    /** A step starts no further listing once its pages contain this many keys. */
     private static final int STEP_KEYS = 2_048;
-    /** What a list costs beside its keys, counted in keys. */
+    /** The fixed cost of a listing, expressed as a number of keys. */
     private static final int LIST_KEYS = 64;
 
     private final Scheduler scheduler;
@@ -36,10 +37,10 @@ public final class Lists {
     }
 
     /**
-     * Calls back with the page of a list.
+     * Runs a listing and calls back with its page.
      *
-     * @param list yields null until it is done
-     * @throws KvorumException OVERLOADED when too many wait
+     * @param list a listing from {@code Store.list}, which returns null until it is done
+     * @throws KvorumException OVERLOADED if too many listings are waiting
      */
     public void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
         if (waiting.size() == MAX_WAITING) {
@@ -68,7 +69,7 @@ public final class Lists {
         if (!waiting.isEmpty()) {
             scheduler.after(PAUSE_MILLIS, this::step);
         }
-        // Last, because a callback may begin the next list.
+        // Callbacks run last, because a callback may start the next listing.
         answers.forEach(Runnable::run);
     }
 }

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The engine's access to the small files beside the log, including the directory's level in {@code identity.json}. Every {@code done}
- * callback behaves as in {@link SmallFiles#replace}, and receives NOT_READY if the engine no longer accepts changes. Confined to the
- * storage loop.
+ * The engine's access to the small files beside the log, including the directory's level in {@code identity.json}.
+ * Every {@code done} callback behaves as in {@link SmallFiles#replace}, and receives NOT_READY if the engine no longer
+ * accepts changes. Used on the store's thread.
  */
 public final class Metadata {
     private final Build build;
@@ -80,12 +80,17 @@ public final class Metadata {
         setAsideFiles.setAside(records, done);
     }
 
-    /** Whether recovery had to skip records, at this start or at an earlier one that no {@link #forgetLoss} has followed. */
+    /**
+     * Whether recovery had to skip records, at this start or at an earlier one that no {@link #forgetLoss} has
+     * followed.
+     */
     public boolean lostRecords() {
         return lostRecords;
     }
 
-    /** Clears {@link #lostRecords} for the next start. Call this once another file records that this node lacks records. */
+    /**
+     * Clears {@link #lostRecords} for the next start. Call this once another file records that this node lacks records.
+     */
     public void forgetLoss(Consumer<Throwable> done) {
         state.ifOpen(() -> files.removeLossMark(done), done);
     }
@@ -105,9 +110,10 @@ public final class Metadata {
     }
 
     /**
-     * Raises the directory's level: first the log continues in a new segment that states the level, then {@code identity.json} states it.
-     * From then on, a build that does not know the level refuses the directory. No record in a format of the new level may be written, and
-     * no further level raised, until {@code done} has been called.
+     * Raises the directory's level: first the log continues in a new segment that states the level, then
+     * {@code identity.json} states it. From then on, a build that does not know the level refuses the directory. No
+     * record in a format of the new level may be written, and no further level raised, until {@code done} has been
+     * called.
      */
     public void raise(int to, Consumer<Throwable> done) {
         state.ifOpen(() -> raiseLog(to, done), done);

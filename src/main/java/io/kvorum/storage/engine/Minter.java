@@ -8,8 +8,8 @@ import io.kvorum.version.Dot;
 import io.kvorum.version.VectorClock;
 
 /**
- * Hands out dots. The counter is shared by all keys and only rises, so a dot is never used twice; whenever this node may
- * have forgotten a dot that somebody else holds, it becomes another actor instead.
+ * The source of this node's dots. One counter serves all keys and only increases, so no dot is used twice. Whenever
+ * this node may have lost a dot that another node holds, it switches to a new actor instead of counting on.
  */
 final class Minter {
     private final String nodeId;
@@ -36,8 +36,8 @@ final class Minter {
     }
 
     /**
-     * Becomes another actor when somebody has seen dots of this one that it does not remember: counting on would give the
-     * same dot to two writes.
+     * Switches to a new actor if a vector clock contains dots of the current actor that this node does not remember.
+     * Counting on would give the same dot to two writes.
      */
     void renewIfForgotten(VectorClock seen) {
         if (seen.get(actor) > counter) {
@@ -51,7 +51,7 @@ final class Minter {
         return actor;
     }
 
-    /** The highest counter handed out. */
+    /** The highest counter that the current actor has used. */
     long counter() {
         return counter;
     }

@@ -3,8 +3,8 @@ package io.kvorum.storage.engine;
 import io.kvorum.quorum.Vote;
 
 /**
- * A vote that nobody may hear before it is on disk.
+ * An acceptor's vote, which must not be sent before the state behind it is durable.
  *
- * @param sequence give it to {@link Appender#whenDurable}; 0 when there is nothing to wait for
+ * @param sequence the argument for {@link Appender#whenDurable}; 0 if there is nothing to wait for
  */
 public record PendingVote(Vote vote, long sequence) {}

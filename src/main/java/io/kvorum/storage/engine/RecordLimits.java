@@ -16,11 +16,14 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.Map;
 
-/** What a record may not be; each check throws a {@link KvorumException} that says what to do. */
+/**
+ * The checks that a record must pass before it is appended. A failed check throws a {@link KvorumException} that names
+ * the remedy.
+ */
 final class RecordLimits {
-    /** What waits is held as a line, as values, and as the body that brought it. */
+    /** A pending write is in memory three times: as a log line, as values, and as the body of its request. */
     private static final int COPIES = 3;
-    /** The objects that a write under way consists of beside them. */
+    /** The size of a pending write's other objects. */
     private static final int WRITE_BYTES = 1024;
 
     private final StorageSettings settings;
@@ -38,8 +41,9 @@ final class RecordLimits {
     }
 
     /**
-     * CLOCK_SKEW when the timestamp is too far ahead of the wall clock: one bad clock must not win for ever. What replaces a
-     * state from when this node's own clock was wrong has to be later than that, and passes.
+     * Throws CLOCK_SKEW if the timestamp is too far ahead of the wall clock, because one bad clock must not win
+     * forever. A timestamp that barely exceeds the held state passes: that state may date from a time when this node's
+     * own clock was wrong, and its replacement has to be later.
      */
     void requireNoSkew(String what, HybridTimestamp timestamp, Versioned held) {
         if (timestamp.millis() <= held.latest().millis() + 1) {
@@ -58,8 +62,10 @@ final class RecordLimits {
     }
 
     /**
-     * The same for what another member sends. While all clocks agree, such a timestamp was left by one that has been set right since, or
-     * exceeds such a one. To refuse it would keep the replicas of its key apart, and its rounds without a majority, until that time has come.
+     * Like {@link #requireNoSkew}, for a timestamp from another member, but passes while all members' clocks agree. A
+     * future timestamp then comes from a clock that has since been corrected, or was chosen to exceed such a timestamp.
+     * Refusing it would keep the key's replicas diverged, and its Paxos rounds without a majority, until that time
+     * arrives.
      */
     void requireNoSkewOfMember(String what, HybridTimestamp timestamp, Versioned held) {
         if (time.aheadMillis(timestamp) > settings.maxSkewMillis() && !clock.allMembersAgree()) {
@@ -68,8 +74,9 @@ final class RecordLimits {
     }
 
     /**
-     * NOT_READY when the record has a form that the directory's files may not have yet: an older build, started on them, would take its
-     * line for damage. The directory is raised as soon as the node has heard that the others use such forms.
+     * Throws NOT_READY if the record needs a format above the directory's level, because an older build started on
+     * these files would mistake the line for damage. The level is raised as soon as this node learns that the other
+     * members use such formats.
      */
     void requireKnownForm(Record record) {
         int needed = record.versioned().level().number();
@@ -81,12 +88,12 @@ final class RecordLimits {
         }
     }
 
-    /** Whether the key's promise counts. Where siblings are kept, there are no rounds. */
+    /** Whether the key has a Paxos promise that counts. A cluster that keeps siblings runs no Paxos rounds. */
     boolean isReserved(Versioned held) {
         return held.isReserved() && settings.policy() == ConflictPolicy.LWW;
     }
 
-    /** KEY_RESERVED when only a round may write the key. */
+    /** Throws KEY_RESERVED if only a Paxos round may write the key. */
     void requireUnreserved(Versioned held) {
         if (isReserved(held)) {
             throw reserved();
@@ -106,7 +113,10 @@ final class RecordLimits {
                         + " Writes with timestamps at or before " + floorMillis + " must be conditional");
     }
 
-    /** TOO_MANY_SIBLINGS when a write adds to more than the limit; one that replaces some is always welcome. */
+    /**
+     * Throws TOO_MANY_SIBLINGS if a write raises the number of siblings above the limit. A write that replaces a
+     * sibling always passes.
+     */
     void requireFewSiblings(String key, Versioned before, Versioned after) {
         int count = after.siblings().size();
         if (settings.policy() == ConflictPolicy.SIBLINGS
@@ -122,12 +132,12 @@ final class RecordLimits {
     }
 
     /**
-     * Checks that there is room for a record: TOO_LARGE, MEMORY_FULL or OVERLOADED when there is not.
+     * Checks that a record fits, and otherwise throws TOO_LARGE, MEMORY_FULL or OVERLOADED.
      *
-     * @param heldOrNull what it replaces
-     * @param heldBack memory that is free only after the next snapshot, see {@link Snapshots#memoryHeldBack}
-     * @param waiting memory that the records take which wait for the disk
-     * @return memory that this one will take while it waits
+     * @param heldOrNull the record that is being replaced
+     * @param heldBack the memory that becomes free only after the next snapshot, see {@link Snapshots#memoryHeldBack}
+     * @param waiting the memory used by the records that are waiting for the disk
+     * @return the memory that this record will use while it waits for the disk
      */
     long requireRoom(Record record, Record heldOrNull, RecordMemory store, long heldBack, long waiting) {
         requireLength(record);
@@ -136,9 +146,9 @@ final class RecordLimits {
     }
 
     /**
-     * MEMORY_FULL when the records take all the memory that is meant for them, and this one has a new key or longer values
-     * than what it replaces: a node that runs out of memory could not even start again. A delete is welcome where something
-     * is held of the key; of any other key it would add one.
+     * Throws MEMORY_FULL if the records use all their memory, and this record has a new key or longer values than the
+     * record it replaces. A node that ran out of memory could not even restart. A delete passes if the store holds the
+     * key; deleting an unknown key would add a record.
      */
     private void requireMemory(Record record, Record heldOrNull, RecordMemory store, long heldBack) {
         long taken = store.claimedMemory();
@@ -156,14 +166,20 @@ final class RecordLimits {
                 Map.of("takenBytes", store.usedMemory(), "limitBytes", store.memoryLimit()));
     }
 
-    /** A record with values of the same length can still grow, by a further actor or an expiry, and millions of them add up. */
+    /**
+     * Whether a replacement may proceed although memory is full. A record with values of the same length can still
+     * grow, by another actor or an expiry, and millions of such records add up.
+     */
     private boolean mayReplace(Record record, Record held, long excess) {
         long growth = valueBytes(record) - valueBytes(held);
         boolean fits = excess < settings.memory().excessBytes() || record.line().length <= held.line().length;
         return growth < 0 || (growth == 0 && fits);
     }
 
-    /** OVERLOADED when what waits for the disk has no memory left: a disk may hang while writes go on to come. */
+    /**
+     * Throws OVERLOADED if the pending writes have used up their memory, because writes keep arriving while a disk
+     * hangs.
+     */
     private long requireQueue(Record record, long waiting, long taken) {
         MemorySettings memory = settings.memory();
         long more = COPIES * memory.heapBytes(record.line().length) + WRITE_BYTES;
@@ -178,12 +194,15 @@ final class RecordLimits {
         return more;
     }
 
-    /** Whether a key holds a value afterwards that it did not hold before; not so after a delete, whoever coordinated it. */
+    /**
+     * Whether a key gains a value that it did not hold before. This is false for a delete, whichever node coordinated
+     * it.
+     */
     static boolean addsValue(Versioned before, Versioned after) {
         return !before.siblings().containsAll(after.values());
     }
 
-    /** The same for a round, which may only give the value that is there another timestamp. */
+    /** Like {@link #addsValue}, for a Paxos round, which may merely give the existing value a new timestamp. */
     static boolean addsValueInRound(Versioned before, Versioned after) {
         Sibling last = after.last();
         return last != null
@@ -198,7 +217,7 @@ final class RecordLimits {
                 .sum();
     }
 
-    /** TOO_LARGE when the record would be a longer line than recovery takes for one. */
+    /** Throws TOO_LARGE if the record's line is longer than recovery would accept. */
     private void requireLength(Record record) {
         if (record.line().length > WalFormat.MAX_LINE) {
             throw new KvorumException(

@@ -17,20 +17,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The snapshots of one store: one at a time, and none when nothing changed. Used on the owner's loop.
+ * The scheduler of a store's snapshots, which takes one at a time and none if nothing has changed. Used on the store's
+ * thread.
  *
- * <p>A snapshot writes the whole store, so it is due only when the log has become as long as the store: then
- * the disk writes at most twice what it is given, however large the store is. A start after a crash reads about as much log as
- * store: the log goes on growing until somebody asks for a snapshot, and while that is written.
+ * <p>A snapshot writes the whole store, so it is due only when the log has become as long as the store. The disk then
+ * writes at most twice the bytes that it is given, however large the store is. Recovery after a crash reads about as
+ * much log as snapshot; the log keeps growing until a caller asks for a snapshot, and while that snapshot is written.
  *
- * <p>It is due earlier where the disk is short of room: only a snapshot shortens the log, and it has to fit beside the one before.
- * And when much was removed: a start after a crash would bring it back, and others may have taken its place in memory.
+ * <p>A snapshot is due earlier when disk space is low, because only a snapshot shortens the log, and it must fit beside
+ * the previous snapshot. It is also due earlier when many records were removed: recovery after a crash would bring them
+ * back, and other records may have taken their place in memory. An urgent snapshot starts without waiting for a caller,
+ * see {@link #isOneUrgent}.
  */
 public final class Snapshots {
     static final long RETRY_MILLIS = 10_000;
-    /** An eighth of the store. */
+    /** Removed bytes count this many times, so a snapshot is due once an eighth of the store has been removed. */
     private static final int MAX_REMOVED = 8;
-    /** Each snapshot begins a segment with a megabyte of padding, which is this part of the default length. Smaller changes wait. */
+    /**
+     * No snapshot is due for changes smaller than a segment divided by this number. Each snapshot starts a segment with
+     * a megabyte of padding, which is this fraction of the default segment size.
+     */
     private static final int MIN_PART_OF_SEGMENT = 64;
 
     private final StorageSettings settings;
@@ -42,20 +48,22 @@ public final class Snapshots {
     private final StoragePorts ports;
     private final EngineState state;
     private long coveredCommit;
-    /** Written since the snapshot in place was begun. */
+    /** The bytes logged since the last completed snapshot began. */
     private long logBytes;
-    /** Of them, what the one that is being taken covers. */
+    /** The part of {@link #logBytes} that the snapshot in progress covers. */
     private long coveredBytes;
-    /** Bytes that had been removed when the snapshot in place was begun: it does not have them. */
+    /**
+     * {@link Store#removedBytes} when the last completed snapshot began. That snapshot does not contain those records.
+     */
     private long coveredRemovedBytes;
-    /** The same of the one that is being taken. */
+    /** {@link Store#removedBytes} when the snapshot in progress began. */
     private long removedBytesBefore;
-    /** The same two in bytes of memory. */
+    /** This field and the next correspond to the two above, for {@link RecordMemory#removedMemory}. */
     private long coveredRemovedMemory;
 
     private long removedMemoryBefore;
 
-    /** The one that is being taken, null when there is none. */
+    /** The snapshot in progress, or null. */
     private SnapshotRun run;
 
     private boolean isTakingUrgent;
@@ -80,22 +88,25 @@ public final class Snapshots {
         this.state = state;
     }
 
-    /** A batch of so many bytes is in the log. */
+    /** Notes that a batch of this size was written to the log. */
     void logged(long bytes) {
         logBytes += bytes;
     }
 
-    /** Whether anything was committed that the last snapshot may lack, or removed that it may have. */
+    /** Whether any record was committed or removed that the last snapshot may not reflect. */
     private boolean isAnythingNew() {
         return wal.lastCommit() != coveredCommit || removedBytes() > 0;
     }
 
-    /** What was removed and a start after a crash may bring back. */
+    /** The size of the removed records that recovery after a crash may bring back. */
     private long removedBytes() {
         return store.removedBytes() - coveredRemovedBytes;
     }
 
-    /** Memory of removed records that a start after a crash may bring back, as far as it would have no room to spare for them. */
+    /**
+     * The memory to keep free for removed records that recovery after a crash may bring back, beyond the excess that
+     * recovery can absorb.
+     */
     long memoryHeldBack() {
         return Math.max(0, removedMemory() - settings.memory().excessBytes());
     }
@@ -105,9 +116,14 @@ public final class Snapshots {
     }
 
     /**
-     * Whether a snapshot must begin now, lest {@link #memoryHeldBack} makes writes fail. That is when removed records take half of what
-     * the others would leave to a start, or earlier if a snapshot costs little beside what it frees. For a store on disk it is after
-     * each segment of log, which bounds what a start has to replay, and earlier when the log takes the last of the room.
+     * Whether a snapshot must start now.
+     *
+     * <p>In memory, it must start before {@link #memoryHeldBack} makes writes fail. That is when the removed records
+     * take half of the memory that the other records would leave to a recovery, or earlier if the snapshot costs little
+     * compared with what it frees.
+     *
+     * <p>On disk, it must start after each segment of log, which bounds what recovery has to replay, and earlier if the
+     * log is using up the last free space.
      */
     private boolean isOneUrgent() {
         if (settings.engine() == EngineType.DISK) {
@@ -155,7 +171,7 @@ public final class Snapshots {
         return isAnythingNew() && (changed >= cost || isRoomRunningOut());
     }
 
-    /** Whether a snapshot might not fit any more when the log has grown by as much again as since the last. */
+    /** Whether a snapshot might no longer fit on the disk if the log grew by its current length again. */
     private boolean isRoomRunningOut() {
         return space.lacksRoomFor(SnapshotContent.bytes(store) + logBytes);
     }
@@ -219,7 +235,7 @@ public final class Snapshots {
         }
     }
 
-    /** The disk cannot be trusted any more: what is being taken ends, and fails. */
+    /** Fails the snapshot in progress, because the disk can no longer be trusted. */
     void stop(Throwable cause) {
         if (run != null) {
             run.stop(cause);

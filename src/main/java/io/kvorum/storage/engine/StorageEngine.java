@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One node's durable map. This class opens the store, connects its parts and closes it; callers use the part that they need.
+ * One node's durable map. This class opens the store, connects its parts and closes it; callers use the part that they
+ * need.
  *
  * <ul>
  *   <li>{@link Appender} is the write path, and the place to start reading.
@@ -34,8 +35,8 @@ import java.util.function.LongSupplier;
  *   <li>{@link Metadata} changes the small files beside the log.
  * </ul>
  *
- * <p>The engine is confined to the storage loop, which also runs all callbacks. Any thread may obtain a part, and call those of its methods
- * that say so.
+ * <p>The engine is used on the store's thread, which also runs all callbacks. Any thread may obtain a part, and call
+ * those of its methods that say so.
  */
 public final class StorageEngine {
     private final EngineState state = new EngineState();
@@ -151,8 +152,9 @@ public final class StorageEngine {
     }
 
     /**
-     * Removes a key's record if the key has no pending write and the record still has this digest, and returns whether it did. The removal
-     * is not logged, so a restart after a crash may bring the record back; see {@link Snapshots#removalsAreDurable}.
+     * Removes a key's record if the key has no pending write and the record still has this digest, and returns whether
+     * it did. The removal is not logged, so a restart after a crash may bring the record back; see
+     * {@link Snapshots#removalsAreDurable}.
      */
     public boolean remove(String key, RecordDigest digest) {
         boolean removed = state.isOpen() && !appender.isPending(key) && store.remove(key, digest);
@@ -171,7 +173,10 @@ public final class StorageEngine {
         return minter.actor();
     }
 
-    /** Switches to a new actor, because other nodes may hold dots of the current actor that this store does not remember. */
+    /**
+     * Switches to a new actor, because other nodes may hold dots of the current actor that this store does not
+     * remember.
+     */
     public void renewActor() {
         minter.renew();
     }
@@ -187,8 +192,8 @@ public final class StorageEngine {
     }
 
     /**
-     * Stops accepting writes, makes pending writes durable, takes a snapshot, and writes the clean shutdown marker. Reads keep working. The
-     * caller closes the disk, and releases its lock, afterwards.
+     * Stops accepting writes, makes pending writes durable, takes a snapshot, and writes the clean shutdown marker.
+     * Reads keep working. The caller closes the disk, and releases its lock, afterwards.
      *
      * @param done receives null, or the reason why the next start must recover as after a crash
      */
@@ -241,7 +246,7 @@ public final class StorageEngine {
         public void dropped(DiskFullException cause) {
             appender.dropPending();
             // Peers may hold the dots that were just dropped. Under the same actor, the next context written here would
-            // cover them, and a merge would take those values for overwritten.
+            // cover those dots, and a merge would treat their values as overwritten.
             minter.renew();
             space.full();
             listener.notice(cause.getMessage() + ". The node will reject writes until space is freed");

@@ -1,10 +1,10 @@
 package io.kvorum.storage.engine;
 
 /**
- * Whether a store gets its writes to the disk, at one moment.
+ * A sample that shows whether a store's writes are reaching the disk.
  *
- * @param pending whether any write waits for the disk
- * @param settled changes with each group commit
+ * @param pending whether any write is waiting for the disk
+ * @param settled a number that changes with each group commit
  */
 public record WriteProgress(boolean pending, long settled, boolean diskFull, boolean memoryFull) {
     public static final WriteProgress IDLE = new WriteProgress(false, 0, false, false);
