@@ -5,8 +5,9 @@ import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 
 /**
- * The proof of a clean shutdown, {@code clean.json}: nothing that this actor minted was forgotten, so the next start may
- * go on as the same actor. That start removes it before it serves anything, so it is believed once.
+ * The proof of a clean shutdown, {@code clean.json}. It shows that no dot minted by this actor was lost, so the next
+ * start may continue as the same actor. That start removes the file before serving any request, so the marker is
+ * trusted only once.
  *
  * @param counter the highest counter that the actor used
  * @param lastCommit the last group commit in the log
@@ -26,8 +27,8 @@ public record CleanMarker(String actor, long counter, long lastCommit) {
     /**
      * Reads the marker.
      *
-     * @return null when there is none
-     * @throws MalformedRecordException when it is damaged
+     * @return null if the file does not exist
+     * @throws MalformedRecordException if the file is damaged
      */
     public static CleanMarker read(Disk disk) throws IOException, MalformedRecordException {
         if (!disk.exists(FILE)) {

@@ -5,12 +5,13 @@ import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 
 /**
- * The first place of a file that does not read as it should.
+ * The first damaged position in a file.
  *
- * @param file its name
- * @param offset bytes from the start of the file
- * @param reason what is wrong there
- * @param proof why this was safely on disk once, which makes it corruption; null when it may be a torn tail
+ * @param file the file's name
+ * @param offset the number of bytes from the start of the file
+ * @param reason what is wrong at that position
+ * @param proof the evidence that these bytes were once durable, which makes the damage corruption; null if it may be a
+ *     torn tail
  */
 public record Damage(String file, long offset, String reason, String proof) {
     public Damage provenBy(String quorumResult) {
@@ -21,7 +22,7 @@ public record Damage(String file, long offset, String reason, String proof) {
         return proof != null;
     }
 
-    /** The refusal to start, with the ways out. */
+    /** Returns the exception that refuses to start the node, with the remedies. */
     public StorageException refusal() {
         return new StorageException(
                 Kind.CORRUPT,
@@ -29,7 +30,7 @@ public record Damage(String file, long offset, String reason, String proof) {
                         + WAYS_OUT);
     }
 
-    /** What an operator is told of a damaged table, with the ways out. */
+    /** Returns the operator's message about a damaged table, with the remedies. */
     public static String ofTable(long number, String reason) {
         return Tables.name(number) + " is corrupt: " + reason + ". " + WAYS_OUT;
     }

@@ -7,8 +7,8 @@ import io.kvorum.port.Tables;
 import java.io.IOException;
 
 /**
- * The mark of a table in which damage was found, {@code table-<n>.damaged}. A start verifies such a table before it uses it, and never
- * deletes it. The file is empty, so that a full disk has room for it.
+ * The marker of a table in which damage was found, {@code table-<n>.damaged}. Recovery verifies such a table before
+ * using it, and never deletes it. The file is empty, so that it can be created on a full disk.
  */
 public final class DamageMark {
 
@@ -24,9 +24,10 @@ public final class DamageMark {
     }
 
     /**
-     * Has the mark written if this failure of a running node is damage. Without the mark, the node would only find the damage later.
+     * Writes the marker in the background if this failure of a running node is table damage. Without the marker, a
+     * restarted node would find the damage only later.
      *
-     * @return what to tell the operator
+     * @return the failure to report to the operator
      */
     public static Throwable noting(Throwable cause, long table, Disk disk, Background background) {
         if (!(cause instanceof DamagedTableException)) {

@@ -7,18 +7,21 @@ import io.kvorum.storage.FsyncFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Disk steps whose failure means more than a failed operation. Background only. */
+/**
+ * The disk operations that make data durable. A failed fsync is reported as a {@link FsyncFailedException}, which means
+ * more than one failed operation. Runs only in the background.
+ */
 public final class Durable {
-    /** Ending of files that are being written and mean nothing yet. */
+    /** The suffix of files that are still being written, and that recovery deletes. */
     public static final String TEMPORARY = ".tmp";
 
     private Durable() {}
 
     /**
-     * Replaces a small file so that a crash leaves the old content or the new, whole.
+     * Replaces a small file atomically: a crash leaves either the old content or the new.
      *
-     * @throws IOException when it failed; the old content then still stands, unless the last step, the fsync of the
-     *     directory, failed
+     * @throws IOException if the replacement failed. The old content is then still in place, unless the last step
+     *     failed, which is the fsync of the directory
      */
     public static void replace(Disk disk, String name, byte[] content) throws IOException {
         String temporary = name + TEMPORARY;

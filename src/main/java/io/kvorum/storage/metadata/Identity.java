@@ -12,11 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Whose directory this is: {@code identity.json}.
+ * The owner and level of a data directory, stored in {@code identity.json}.
  *
- * @param actor the actor of the node's present life, see {@code Minter}
- * @param level whose forms the files may have; on disk the format
- * @param raisedBy the version that raised the directory to its level, null at the first
+ * @param actor the actor under which the node mints dots, see {@code Minter}
+ * @param level the highest level whose formats the files may use; the file calls it {@code format}
+ * @param raisedBy the version that raised the directory to its level, or null at the first level
  */
 public record Identity(String node, String cluster, String actor, int level, String raisedBy) {
     public static final String FILE = "identity.json";
@@ -24,13 +24,13 @@ public record Identity(String node, String cluster, String actor, int level, Str
     private static final String FORMAT = "format";
     private static final String RAISED_BY = "raisedBy";
 
-    /** Of a directory that is new, or of which only the level is known. */
+    /** Creates the identity of a new directory, or of a directory of which only the level is known. */
     public static Identity of(StorageSettings settings, String actor, int level) {
         Identity first = new Identity(settings.nodeId(), settings.clusterName(), actor, Level.RELEASED.number(), null);
         return level == first.level ? first : first.raised(level, settings.build());
     }
 
-    /** An actor that no node has been: the node's id, {@code @}, sixteen random hex digits. */
+    /** Returns an actor that no node has used: the node's id, {@code @}, and sixteen random hex digits. */
     public static String freshActor(String nodeId, Entropy entropy) {
         String digits = Long.toHexString(entropy.nextLong());
         return nodeId + "@" + "0".repeat(16 - digits.length()) + digits;
@@ -60,9 +60,10 @@ public record Identity(String node, String cluster, String actor, int level, Str
     /**
      * Reads the file.
      *
-     * @return null when there is none
-     * @throws MalformedRecordException when it is damaged
-     * @throws StorageException when it is of another node or cluster, or of a level that this build does not know
+     * @return null if the file does not exist
+     * @throws MalformedRecordException if the file is damaged
+     * @throws StorageException if the file belongs to another node or cluster, or has a level that this build does not
+     *     know
      */
     public static Identity read(Disk disk, StorageSettings settings) throws IOException, MalformedRecordException {
         if (!disk.exists(FILE)) {
@@ -89,7 +90,7 @@ public record Identity(String node, String cluster, String actor, int level, Str
         }
     }
 
-    /** Refuses a file that another node or cluster wrote, or a version that knew more. */
+    /** Refuses a file that was written by another node or cluster, or in a format that this build does not know. */
     public static void checkOwner(String file, long format, String node, String cluster, StorageSettings settings) {
         requireKnown(file, format, null, settings);
         if (!node.equals(settings.nodeId())) {
@@ -107,7 +108,7 @@ public record Identity(String node, String cluster, String actor, int level, Str
         }
     }
 
-    /** The content of a small file; a larger one is cut, and its checksum will tell. */
+    /** Reads a small file. An oversized file is truncated, and then fails its checksum. */
     static byte[] content(Disk disk, String name) throws IOException {
         try (InputStream in = disk.read(name)) {
             return in.readNBytes(64 * 1024);

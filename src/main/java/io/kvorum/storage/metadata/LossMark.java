@@ -4,8 +4,9 @@ import io.kvorum.port.Disk;
 import java.io.IOException;
 
 /**
- * The mark of a salvage that left records out, {@code lost.json}. The directory looks sound afterwards, so the mark is there
- * before, and stays until the node remembers elsewhere that it lacks what the others have. Only its existence counts.
+ * The marker of a salvage that skipped records, {@code lost.json}. A salvaged directory looks intact, so the marker is
+ * written first. It stays until another file records that this node lacks data that the other replicas have. Only the
+ * file's existence matters.
  */
 public final class LossMark {
     static final String FILE = "lost.json";
@@ -13,9 +14,9 @@ public final class LossMark {
     private LossMark() {}
 
     /**
-     * Writes the mark.
+     * Writes the marker.
      *
-     * @param salvagedMillis when, by the wall clock: as in the names of the damaged files that are kept
+     * @param salvagedMillis the wall clock time of the salvage, as in the names of the damaged files that are kept
      */
     public static void write(Disk disk, long salvagedMillis) throws IOException {
         byte[] line = new SealedJson().put("salvagedMillis", salvagedMillis).seal();

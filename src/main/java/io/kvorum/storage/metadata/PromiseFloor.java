@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * The promise that a node keeps for all keys at once, {@code floor.json}. It is at least as late as the promise of every reserved key
- * that the cluster has purged. So it refuses what those promises would have refused. It never falls. Used on the owner's loop.
+ * A Paxos promise that covers all keys of a node at once, stored in {@code floor.json}. The floor is at least as late
+ * as the promise of every reserved key that the cluster has purged, so it rejects every ballot that those promises
+ * would have rejected. The floor never falls. Used on the store's thread.
  */
 public final class PromiseFloor {
     static final String FILE = "floor.json";
@@ -25,7 +26,7 @@ public final class PromiseFloor {
         this.durableMillis = recoveredMillis;
     }
 
-    /** Reads the file, and mends it when it is damaged; 0 without one. */
+    /** Reads the floor at startup, and rewrites the file if it is damaged. Returns 0 if the file does not exist. */
     public static long recover(Disk disk, Clock clock, Consumer<String> notices) throws IOException {
         if (!disk.exists(FILE)) {
             return 0;
@@ -33,7 +34,7 @@ public final class PromiseFloor {
         try {
             return SealedJson.parse(Identity.content(disk, FILE)).number(MILLIS);
         } catch (MalformedRecordException e) {
-            // A floor always lies in the past, and one that is too high only makes rounds take a later timestamp.
+            // The lost floor was in the past, and a floor that is too high only makes proposers choose a later ballot.
             long now = Math.max(0, clock.wallMillis());
             Durable.replace(disk, FILE, line(now));
             notices.accept(FILE + " was corrupt and has been rewritten. As a precaution, this node will reject any"
@@ -46,15 +47,15 @@ public final class PromiseFloor {
         return new SealedJson().put(MILLIS, millis).seal();
     }
 
-    /** Rounds up to this time are refused, in milliseconds since 1970; 0 before the first purge. */
+    /** The time up to which ballots are rejected, in milliseconds since 1970; 0 before the first purge. */
     public long millis() {
         return millis;
     }
 
     /**
-     * Refuses rounds up to this time from now on.
+     * Rejects ballots up to this time from now on.
      *
-     * @param done as of {@link SmallFiles#replace}; after a success a start does not forget it
+     * @param done as in {@link SmallFiles#replace}; after a success, the floor survives a restart
      */
     public void raise(long to, Consumer<Throwable> done) {
         if (to <= durableMillis) {

@@ -5,7 +5,10 @@ import io.kvorum.version.MalformedRecordException;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** The file that keeps purged values from coming back: {@code purged.json} holds the {@link PurgeHorizon}, from level 6 on. Used on the owner's loop. */
+/**
+ * The keeper of {@code purged.json}, which holds the {@link PurgeHorizon} so that purged values cannot come back. The
+ * file exists from level 6 on. Used on the store's thread.
+ */
 public final class PurgeFiles {
     static final String FILE = "purged.json";
 
@@ -16,10 +19,13 @@ public final class PurgeFiles {
     private final SmallFiles files;
     private final PromiseFloor floor;
 
-    /** What belongs into the file. Of the promise floors that is only the inherited one, since this node's own has its own file. */
+    /**
+     * The horizon that belongs in the file. It includes only inherited promise floors, because this node's own floor
+     * has its own file.
+     */
     private PurgeHorizon own;
 
-    /** Null while the file may be missing. */
+    /** The horizon that is known to be on disk, or null if the file may be missing. */
     private PurgeHorizon durable;
 
     public PurgeFiles(SmallFiles files, PromiseFloor floor, PurgeHorizon recovered) {
@@ -32,7 +38,7 @@ public final class PurgeFiles {
     /**
      * Reads the purge horizon at startup.
      *
-     * @param sinceMillis for a directory without the file
+     * @param sinceMillis the value of {@link PurgeHorizon#sinceMillis} if the file is missing or corrupt
      */
     public static PurgeHorizon recover(Disk disk, long sinceMillis, Consumer<String> notices) throws IOException {
         try {
@@ -52,18 +58,18 @@ public final class PurgeFiles {
         return own.join(new PurgeHorizon(own.sinceMillis(), 0, floor.millis()));
     }
 
-    /** Notes that tombstones up to this time may be purged; {@code done} is as of {@link SmallFiles#replace}. */
+    /** Records that tombstones up to this time may be purged. {@code done} behaves as in {@link SmallFiles#replace}. */
     public void raise(long millis, Consumer<Throwable> done) {
         inherit(new PurgeHorizon(own.sinceMillis(), millis, 0));
         save(done);
     }
 
-    /** Adopts a horizon as far as it reaches further. Only {@link #save} makes that last. */
+    /** Joins another node's horizon into this node's. The result is durable only after {@link #save}. */
     public void inherit(PurgeHorizon other) {
         own = own.join(other);
     }
 
-    /** Writes the file unless it is up to date; {@code done} is as of {@link SmallFiles#replace}. */
+    /** Writes the file unless it is up to date. {@code done} behaves as in {@link SmallFiles#replace}. */
     public void save(Consumer<Throwable> done) {
         PurgeHorizon written = own;
         if (written.equals(durable)) {

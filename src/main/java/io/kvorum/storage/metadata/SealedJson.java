@@ -16,7 +16,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A flat JSON object of texts and numbers on one line, closed by a {@link Checksum}: every line that is not a record. */
+/**
+ * A flat JSON object of strings and numbers on one line, ending in a {@link Checksum}. Every stored line that is not a
+ * record has this format.
+ */
 public final class SealedJson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String CHECKSUM = "checksum";
@@ -38,9 +41,9 @@ public final class SealedJson {
     }
 
     /**
-     * A field that is a text.
+     * Returns a string field.
      *
-     * @throws MalformedRecordException when there is no such text
+     * @throws MalformedRecordException if there is no such string field
      */
     public String text(String name) throws MalformedRecordException {
         if (fields.get(name) instanceof String text) {
@@ -50,9 +53,9 @@ public final class SealedJson {
     }
 
     /**
-     * A field that is a whole number.
+     * Returns an integer field.
      *
-     * @throws MalformedRecordException when there is no such number, or it is negative
+     * @throws MalformedRecordException if there is no such integer field, or its value is negative
      */
     public long number(String name) throws MalformedRecordException {
         if (fields.get(name) instanceof Long number && number >= 0) {
@@ -61,13 +64,16 @@ public final class SealedJson {
         throw MalformedRecordException.content("the numeric field \"" + name + "\" is missing");
     }
 
-    /** The line, without a newline. */
+    /** Encodes the line, without a newline. */
     public byte[] seal() {
         byte[] plain = plainOrNull();
         return plain != null ? plain : generated();
     }
 
-    /** The same in a fraction of the time, when no text needs an escape: each batch of the log ends in such a line. */
+    /**
+     * The fast path of {@link #seal}, which returns null if a string needs escaping. Speed matters because every batch
+     * of the log ends in such a line.
+     */
     private byte[] plainOrNull() {
         StringBuilder json = new StringBuilder(128).append('{');
         for (Map.Entry<String, Object> field : fields.entrySet()) {
@@ -96,7 +102,7 @@ public final class SealedJson {
         return true;
     }
 
-    /** The line, whatever the texts are. */
+    /** The general path of {@link #seal}, which handles any string. */
     byte[] generated() {
         try (ByteArrayBuilder bytes = new ByteArrayBuilder(128)) {
             try (JsonGenerator json = JSON.createGenerator(bytes)) {
@@ -119,9 +125,9 @@ public final class SealedJson {
     }
 
     /**
-     * Reads what {@link #seal} wrote.
+     * Parses a line that {@link #seal} wrote.
      *
-     * @throws MalformedRecordException when the checksum fails or the line is something else
+     * @throws MalformedRecordException if the checksum does not match or the line has another format
      */
     public static SealedJson parse(byte[] line) throws MalformedRecordException {
         if (!Checksum.matches(line, 0, line.length)) {
@@ -145,7 +151,7 @@ public final class SealedJson {
             throw MalformedRecordException.content("the content is not valid JSON");
         }
         parsed.fields.remove(CHECKSUM);
-        // A field twice, something before or after the object: the same fields would not be written like that.
+        // Encoding the fields again detects a duplicate field, and any text before or after the object.
         if (!Arrays.equals(parsed.seal(), line)) {
             throw MalformedRecordException.content("the JSON is not in canonical form");
         }

@@ -8,18 +8,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counts the records in a directory's {@link SetAsideFiles}. The files are the only state, so the count survives restarts, and falls
- * when an operator deletes one. Blocks; used by one thread at a time.
+ * A counter of the records in a directory's {@link SetAsideFiles}. The files are the only state, so the count survives
+ * restarts, and falls when an operator deletes a file. Calls block. Used by one thread at a time.
  */
 public final class SetAsideCount {
-    /** The log is written by the same thread, so a large file is counted over several calls. */
+    /** The same thread writes the log, so a large file is counted over several calls. */
     private static final int MAX_BYTES_AT_ONCE = 8 << 20;
 
     private final Disk disk;
     private final int bytesAtOnce;
     private Map<String, Counted> counted = Map.of();
 
-    /** The complete lines in the first bytes of a file. */
+    /** The number of complete lines in the first {@code bytes} of a file. */
     private record Counted(long bytes, long lines) {
         static final Counted NOTHING = new Counted(0, 0);
     }
@@ -33,7 +33,7 @@ public final class SetAsideCount {
         this.bytesAtOnce = bytesAtOnce;
     }
 
-    /** Reads what is new, and returns the number of records in each file that has any. */
+    /** Reads the bytes that have not been counted yet, and returns the number of records in each file that has any. */
     public SortedMap<String, Long> update() throws IOException {
         Map<String, Counted> next = new TreeMap<>();
         SortedMap<String, Long> records = new TreeMap<>();
@@ -48,7 +48,7 @@ public final class SetAsideCount {
                     budget -= more;
                     known = more == 0 ? known : read(name, known, more);
                 } catch (IOException goneOrUnreadable) {
-                    // The other files still count, and the next call tries this one again.
+                    // The other files are still counted, and the next call tries this file again.
                 }
                 next.put(name, known);
                 if (known.lines > 0) {

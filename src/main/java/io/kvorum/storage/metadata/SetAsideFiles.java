@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** {@code set-aside-<millis>.ndjson} receives the records of old files that the node does not serve. Used on the owner's loop. */
+/**
+ * The writer of {@code set-aside-<millis>.ndjson}, which receives the records from outdated data files that the node no
+ * longer serves. Used on the store's thread.
+ */
 public final class SetAsideFiles {
     private static final Pattern NAME = Pattern.compile("set-aside-[0-9]+\\.ndjson");
 
@@ -18,10 +21,10 @@ public final class SetAsideFiles {
     private final SmallFiles files;
     private final Consumer<String> notices;
 
-    /** Null until this process sets something aside. */
+    /** The file's name, or null until this process first sets a record aside. */
     private String asideFile;
 
-    /** Used on the background. */
+    /** The length of the file's complete lines. Used only in the background. */
     private long asideBytes;
 
     public SetAsideFiles(StoragePorts ports, SmallFiles files, Consumer<String> notices) {
@@ -34,7 +37,7 @@ public final class SetAsideFiles {
         return NAME.matcher(name).matches();
     }
 
-    /** Saves these records for the operator; {@code done} is as of {@link SmallFiles#replace}. */
+    /** Saves these records for the operator. {@code done} behaves as in {@link SmallFiles#replace}. */
     public void setAside(List<Record> records, Consumer<Throwable> done) {
         if (asideFile == null) {
             asideFile = "set-aside-" + ports.clock().wallMillis() + ".ndjson";

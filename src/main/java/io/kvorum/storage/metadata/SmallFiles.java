@@ -9,18 +9,25 @@ import io.kvorum.storage.FsyncFailedException;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Changes the small files beside the log, so that a crash leaves the old content or the new, whole. Used on one loop. */
+/**
+ * The writer of the small files beside the log. It runs each change in the background and reports the outcome. Used on
+ * the store's thread.
+ */
 public final class SmallFiles {
     private final Disk disk;
     private final Background background;
     private final Consumer<Throwable> fsyncFailed;
 
-    /** What becomes of a file. */
+    /** A blocking change to one file. */
     interface Change {
         void make() throws IOException;
     }
 
-    /** @param fsyncFailed hears that the disk cannot be trusted any more */
+    /**
+     * Creates the writer.
+     *
+     * @param fsyncFailed called when an fsync fails, after which the disk can no longer be trusted
+     */
     public SmallFiles(Disk disk, Background background, Consumer<Throwable> fsyncFailed) {
         this.disk = disk;
         this.background = background;
@@ -28,9 +35,10 @@ public final class SmallFiles {
     }
 
     /**
-     * Replaces a file atomically.
+     * Replaces a file atomically: a crash leaves either the old content or the new.
      *
-     * @param done as of {@link SmallFiles#replace}
+     * @param done receives null once the new content is on disk, or a {@link KvorumException}: DISK_FULL if the old
+     *     content is still in place, OUTCOME_UNKNOWN if that is not known. A failed fsync also stops the store
      */
     public void replace(String name, byte[] content, Consumer<Throwable> done) {
         change(name, () -> Durable.replace(disk, name, content), done);
@@ -39,7 +47,7 @@ public final class SmallFiles {
     /**
      * Removes the {@link LossMark}.
      *
-     * @param done as of {@link SmallFiles#replace}
+     * @param done as in {@link #replace}
      */
     public void removeLossMark(Consumer<Throwable> done) {
         change(LossMark.FILE, () -> LossMark.remove(disk), done);
@@ -60,7 +68,7 @@ public final class SmallFiles {
                 });
     }
 
-    /** What a change that failed means to who asked for it. */
+    /** Translates the cause of a failed change into the failure that the caller receives. */
     public static KvorumException notWritten(String name, Throwable cause) {
         FailureCode code = cause instanceof DiskFullException ? FailureCode.DISK_FULL : FailureCode.OUTCOME_UNKNOWN;
         return new KvorumException(code, name + " could not be written: " + cause.getMessage());
