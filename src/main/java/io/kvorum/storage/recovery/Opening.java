@@ -9,7 +9,10 @@ import io.kvorum.storage.disk.DiskStore;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Drives a recovery: its steps on the background, its progress on the owner's loop. */
+/**
+ * The driver of a {@link Recovery}, which runs the steps in the background and reports their progress on the store's
+ * thread.
+ */
 public final class Opening {
     private static final String MEMORY_REMEDY = "the container memory limit or -Xmx, then restart the node";
 
@@ -46,7 +49,10 @@ public final class Opening {
                 failed);
     }
 
-    /** With -XX:+ExitOnOutOfMemoryError the JVM ends before anybody could name the remedy, so it is named in advance. */
+    /**
+     * With -XX:+ExitOnOutOfMemoryError, the JVM exits before the node could log the remedy, so the node logs it in
+     * advance.
+     */
     private void warnOfMemory(Recovery.Progress progress) {
         if (progress.exceedsMemory() && !hasWarned) {
             hasWarned = true;
@@ -62,7 +68,7 @@ public final class Opening {
             return recovery.step();
         } catch (IOException e) {
             abandon(e);
-            // A file that could not be opened comes with its own remedy.
+            // The message of a NotOpenedException already includes its remedy.
             String problem = e instanceof NotOpenedException
                     ? e.getMessage()
                     : "I/O error in the data directory (" + e.getMessage()

@@ -4,21 +4,22 @@ import io.kvorum.storage.StorageException;
 import io.kvorum.storage.StorageException.Kind;
 import java.io.IOException;
 
-/** Reads a data file piece by piece. */
+/** An incremental reader of a data file. */
 interface Reading {
-    /** Reads about so many bytes; true when the file is at its end. */
+    /** Reads about this many bytes, and returns true at the end of the file. */
     boolean step(long budgetBytes) throws IOException;
 
     /**
-     * Reads the next piece.
+     * Reads the next piece of a file.
      *
-     * @throws StorageException IO when the disk does not give it back
+     * @throws StorageException of kind IO if the disk cannot read it
      */
     static boolean on(String file, Reading reading, long budgetBytes) {
         try {
             return reading.step(budgetBytes);
         } catch (IOException e) {
-            // Salvage cannot help: whoever skips sectors that give no answer has to ask the disk for each of them.
+            // Salvage cannot help here, because skipping unreadable sectors would mean asking the disk for each of
+            // them.
             throw new StorageException(
                     Kind.IO,
                     "A disk error occurred while reading " + file + " (" + e.getMessage()

@@ -44,12 +44,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads a data directory back: the snapshot, then the segments after it, then decides what the damage at the end means and
- * who this node is now. Background only, one {@link #step} after the other, in memory that does not depend on the files'
- * length.
+ * The recovery of a data directory at startup. It reads the snapshot and the segments after it, then decides whether
+ * damage at the end is a torn write and whether the node keeps its actor. It runs only in the background, one
+ * {@link #step} at a time, and its working memory does not depend on the length of the files.
  *
- * <p>Crash-safe at every step and repeatable: until {@link #result} it only deletes what means nothing, repairs the tail
- * with the bytes that are there, and replaces small files whole.
+ * <p>Recovery can crash at any step and be repeated. Until it has a {@link #result}, it only deletes obsolete files,
+ * repairs the log's tail with the bytes that are already there, and replaces small files atomically.
  */
 public final class Recovery {
     private static final long STEP_BYTES = 4 << 20;
@@ -63,17 +63,20 @@ public final class Recovery {
     private final long freshSeed;
     private final List<String> notices = new ArrayList<>();
     private final Set<String> damagedFiles = new LinkedHashSet<>();
-    /** What this step has read from the log for a store on disk. */
+    /**
+     * The records that the current step has read from the log, which the disk engine merges together at the end of the
+     * step.
+     */
     private final List<Record> unmerged = new ArrayList<>();
 
     private boolean prepared;
     private StartingStore starting;
 
     private Identity identity;
-    /** Its actor as lines have it; no line has an empty one. */
+    /** The identity's actor as encoded in record lines. Empty without an identity, which matches no line. */
     private byte[] ownActor = {};
 
-    /** The highest level that a file says. */
+    /** The highest level stated by any file read so far. */
     private int highestSeen = 1;
 
     private CleanMarker marker;
@@ -94,16 +97,17 @@ public final class Recovery {
     private Recovered result;
 
     /**
-     * A store that is ready to serve.
+     * The result of a recovery: a store that is ready to serve.
      *
-     * @param identity whose the directory is, and who mints from now on
-     * @param counter the highest counter that the actor used
-     * @param snapshotCommit the last commit that the snapshot contains, 0 without one
-     * @param logBytes length of the log behind the snapshot
-     * @param maxTimestamp the highest timestamp held
+     * @param identity the directory's owner, with the actor that mints dots from now on
+     * @param counter the highest counter that the actor has used
+     * @param snapshotCommit the last commit that the snapshot contains, or 0 without a snapshot
+     * @param logBytes the length of the log after the snapshot
+     * @param maxTimestamp the highest timestamp of any record
      * @param promiseFloorMillis see {@link PromiseFloor}
-     * @param lostRecords whether damage took records that were there once, now or at a start after which nobody noted it
-     * @param notices what an operator should know
+     * @param lostRecords whether damage has destroyed records, at this start or at an earlier one whose
+     *     {@link LossMark} is still there
+     * @param notices messages for the operator
      */
     public record Recovered(
             Store store,
@@ -119,7 +123,7 @@ public final class Recovery {
             boolean lostRecords,
             List<String> notices) {}
 
-    /** How far it is, see {@link StorageListener#recoveryProgress}. */
+    /** The progress after a step, see {@link StorageListener#recoveryProgress}. */
     record Progress(boolean done, String file, long bytesRead, long bytesTotal, int keys, boolean exceedsMemory) {}
 
     public Recovery(StoragePorts ports, StorageSettings settings) {
@@ -148,7 +152,7 @@ public final class Recovery {
         }
     }
 
-    /** Returns the name of the file that it has read. */
+    /** Does the work of one step, and returns the name of the file that the step read. */
     private String advance() throws IOException {
         String file = Identity.FILE;
         if (!prepared) {
@@ -197,7 +201,7 @@ public final class Recovery {
                 exceedsMemory);
     }
 
-    /** The outcome, once a step said that it was the last. */
+    /** Returns the outcome, once a step has reported that recovery is done. */
     Recovered result() {
         return result;
     }
@@ -218,7 +222,8 @@ public final class Recovery {
     }
 
     private void prepare() throws IOException {
-        // What the last process renamed or created may still be in the cache only, and deletions follow below.
+        // The previous process's renames and new files may still be only in the page cache. Sync them before deleting
+        // anything.
         Durable.syncDirectory(disk);
         List<Long> found = new ArrayList<>();
         for (String name : disk.list()) {
@@ -240,7 +245,7 @@ public final class Recovery {
             snapshot = new SnapshotReader(disk, SnapshotWriter.FILE, settings, this::replay, skips);
         } else {
             beginSegments(1);
-            // A table is made only after the first segment, which goes only after a snapshot.
+            // A table is created only after the first segment, and that segment is deleted only after a snapshot.
             if (starting.hasTables() && !segments.contains(1L)) {
                 missing(1, 1);
                 starting.fromAllTables();
@@ -277,7 +282,10 @@ public final class Recovery {
         }
     }
 
-    /** Made with the first record, or in the end: its seed is in the snapshot. */
+    /**
+     * Returns the store. It is created for the first record, or at the end, because its hash seed comes from the
+     * snapshot.
+     */
     private Store store() {
         if (starting.store() == null) {
             long seed = snapshot != null && snapshot.seed() >= 0 ? snapshot.seed() : freshSeed;
@@ -332,7 +340,7 @@ public final class Recovery {
         }
         snapshotCommit = read.commit();
         lastCommit = snapshotCommit;
-        // With an unreadable header the segments that are there say where the log goes on.
+        // If the snapshot's header is unreadable, the existing segments determine where the log continues.
         commitKnown = read.firstSegment() != 0;
         beginSegments(commitKnown ? read.firstSegment() : segments.isEmpty() ? 0 : segments.get(0));
         if (segments.isEmpty()) {
@@ -349,7 +357,7 @@ public final class Recovery {
         firstSegment = first;
         for (long segment : segments) {
             if (segment < first) {
-                // Left by a crash after the snapshot, and not read.
+                // A crash after the snapshot left this segment behind. It is not read.
                 bytesTotal -= disk.size(WalFormat.segmentName(segment));
             }
         }
@@ -369,7 +377,7 @@ public final class Recovery {
         commitKnown = false;
     }
 
-    /** Refuses the start, unless this is a salvage. */
+    /** Refuses to start because something is missing, unless this is a salvage. */
     private void goPastMissing(String problem) {
         if (!skips.isSalvaging()) {
             throw new StorageException(Kind.CORRUPT, problem + ". " + Damage.WAYS_OUT);
@@ -377,7 +385,7 @@ public final class Recovery {
         skips.place(problem);
     }
 
-    /** Names the commits after the last one read, up to this one. */
+    /** Describes the missing commits, from the one after {@code lastCommit} up to {@code last}. */
     private String missingCommits(long last) {
         return last == lastCommit + 1
                 ? "commit " + last + " is missing"
@@ -413,7 +421,10 @@ public final class Recovery {
         lastScanned = read;
     }
 
-    /** Commits are numbered without a gap: when some are missing, the file before lost its end. */
+    /**
+     * Checks that a segment continues the log. Commit numbers have no gaps, so a gap means that the previous file lost
+     * its end.
+     */
     private void checkFollows(SegmentScanner read) {
         if (!commitKnown || !read.headerRead() || read.firstCommit() == lastCommit + 1) {
             return;
@@ -432,7 +443,10 @@ public final class Recovery {
         damagedFiles.add(before);
     }
 
-    /** A mark of a clean shutdown is written when the whole log is on disk: it proves the log's end as batches prove it. */
+    /**
+     * Checks the end of the log against the clean shutdown marker. The marker is written once the whole log is durable,
+     * so it proves the last batch just as a later batch proves an earlier one.
+     */
     private void checkAgainstMarker() {
         if (marker == null || marker.lastCommit() <= lastCommit) {
             return;
@@ -450,7 +464,8 @@ public final class Recovery {
             skips.place(found != null ? damage + ", so " + lost : damage.toString());
             damagedFiles.add(lastScanned.name());
         }
-        // Its numbers are used up: a crash from here on must not find fewer commits than the mark says.
+        // Skip the lost commit numbers, so that recovery after another crash does not find fewer commits than the
+        // marker states.
         lastCommit = marker.lastCommit();
     }
 
@@ -474,7 +489,8 @@ public final class Recovery {
         Salvage salvage = salvaged ? new Salvage(disk, clock, settings, now.level(), damagedFiles) : null;
         if (salvaged) {
             salvage.keepCopies();
-            // Before any damaged file is replaced: should this start fail, the directory looks sound to the next one.
+            // Written before any damaged file is replaced, because if this start then fails, the directory looks intact
+            // to the next start.
             LossMark.write(disk, clock.wallMillis());
         }
         if (!clean) {
@@ -505,12 +521,15 @@ public final class Recovery {
                 notices);
     }
 
-    /** See {@link PurgeHorizon#sinceMillis}. The first write may come from a clock that is behind. */
+    /**
+     * Returns {@link PurgeHorizon#sinceMillis} for a directory without that value. It allows for skew, because the
+     * first write may be stamped by a clock that is behind.
+     */
     private long newSinceMillis() {
         return lastCommit == 0 ? Math.max(0, clock.wallMillis() - settings.maxSkewMillis()) : 0;
     }
 
-    /** Writes the first snapshot of an engine that is new to the directory; says whether there was need. */
+    /** Writes the first snapshot of an engine that is new to the directory, and returns whether that was necessary. */
     private boolean commitEngine(SegmentWriter writer) throws IOException {
         try {
             Store store = store();
@@ -531,7 +550,10 @@ public final class Recovery {
         }
     }
 
-    /** The actor in the file counts only with the mark of a clean shutdown, which writes both. So a table is served on a full disk too. */
+    /**
+     * Writes the identity, but lets the disk engine start on a full disk without it. That is safe because the actor in
+     * the file counts only together with a clean shutdown marker, and a clean shutdown writes both files.
+     */
     private void writeIdentity(Identity now, boolean salvaged) throws IOException {
         try {
             now.write(disk);

@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Makes a sound directory out of what recovery could read of a damaged one. Background only.
+ * The last stage of a salvage, which builds an intact directory from what recovery could read of a damaged one. Runs
+ * only in the background.
  *
- * <p>Nothing damaged is lost: it is copied to {@code <name>.damaged-<milliseconds>} before anything is replaced. Until the
- * new snapshot is in place every old file keeps its name, so that a crash on the way leaves a directory that can be
- * salvaged again.
+ * <p>No damaged file is lost: each is copied to {@code <name>.damaged-<milliseconds>} before anything is replaced.
+ * Every old file keeps its name until the new snapshot is in place, so a crash in between leaves a directory that can
+ * be salvaged again.
  */
 final class Salvage {
     private static final int CHUNK = 256 * 1024;
@@ -35,7 +36,6 @@ final class Salvage {
     private final List<String> setAside = new ArrayList<>();
     private final String ending;
 
-    /** @param level of the directory */
     Salvage(Disk disk, Clock clock, StorageSettings settings, int level, Collection<String> damagedFiles) {
         this.disk = disk;
         this.clock = clock;
@@ -45,7 +45,9 @@ final class Salvage {
         this.ending = ".damaged-" + clock.wallMillis();
     }
 
-    /** Copies the damaged files: all of them are going to be replaced, or deleted as segments before the snapshot. */
+    /**
+     * Copies the damaged files, because each will be either replaced or deleted as a segment older than the snapshot.
+     */
     void keepCopies() throws IOException {
         for (String name : damagedFiles) {
             copy(name);
@@ -68,9 +70,9 @@ final class Salvage {
     }
 
     /**
-     * Writes everything that was read as a new snapshot and begins a new segment after it.
+     * Writes all recovered records as a new snapshot, and starts a new segment after it.
      *
-     * @param notices told of old segments that cannot be deleted
+     * @param notices receives a message about any old segment that cannot be deleted
      */
     SegmentWriter rewrite(Store store, long lastSegment, long lastCommit, Consumer<String> notices) throws IOException {
         long segment = lastSegment + 1;
@@ -80,7 +82,7 @@ final class Salvage {
         return log;
     }
 
-    /** Where the damaged files are now. */
+    /** Returns a sentence for the operator that names the copies of the damaged files. */
     String summary() {
         String subject = setAside.size() == 1 ? ". The corrupt file was" : ". The corrupt files were";
         return setAside.isEmpty() ? "" : subject + " set aside as " + String.join(", ", setAside);

@@ -30,11 +30,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The store that a {@link Recovery} fills. That is the checkpoint's table if the engine is {@code disk} and the table is sound.
- * Otherwise it is a new store, and the records of the old table, if there is one, are copied into it. Background only.
+ * The store that a {@link Recovery} fills. If the engine is {@code disk} and the checkpoint's table is intact, that
+ * table is the store. Otherwise a new store is created, and the records of the old table, if any, are copied into it.
+ * Runs only in the background.
  *
- * <p>Only {@code snapshot.json} says where the records are, so its rename commits a change of engine or a salvage. A table that it
- * does not name is left over from a crash before or after that rename.
+ * <p>Only {@code snapshot.json} says where the records are, so renaming that file commits a change of engine or a
+ * salvage. A table that the file does not name is left over from a crash before or after the rename.
  */
 final class StartingStore {
     private final StoragePorts ports;
@@ -50,11 +51,11 @@ final class StartingStore {
     private final Set<Long> damaged = new TreeSet<>();
     private final List<String> setAside = new ArrayList<>();
 
-    /** Null until somebody needs it. */
+    /** Null until the store is first needed. */
     private Store store;
-    /** The table that the checkpoint names; 0 without one. */
+    /** The number of the table that the checkpoint names, or 0 without a checkpoint. */
     private long named;
-    /** That table, while all its rows are verified; else null. */
+    /** The checkpoint's table while its rows are being verified, and otherwise null. */
     private DiskStore suspect;
 
     private byte[] verified;
@@ -62,7 +63,7 @@ final class StartingStore {
     private long copiedBytes;
     private long sourceBytes;
 
-    /** The free space before the new table was made. */
+    /** The free space before the new table was created. */
     private long usableBefore;
 
     private boolean committing;
@@ -70,11 +71,15 @@ final class StartingStore {
     private record Source(long number, Copy copy) {}
 
     private interface Copy {
-        /** Reads a piece; true when it was the last. */
+        /** Copies the next piece of a table, and returns true if that was the last piece. */
         boolean step() throws IOException;
     }
 
-    /** @param replay merges a record into {@link #store} */
+    /**
+     * Finds the existing tables, and releases the ballast if recovery may need its space.
+     *
+     * @param replay merges a record into {@link #store}
+     */
     StartingStore(StoragePorts ports, StorageSettings settings, SkipLog skips, String actor, Consumer<Record> replay)
             throws IOException {
         this.ports = ports;
@@ -91,7 +96,7 @@ final class StartingStore {
         return !found.isEmpty();
     }
 
-    /** The records are in this table, as of this segment of the log. */
+    /** Opens the table that the checkpoint names, which holds all records written before this segment of the log. */
     void fromCheckpoint(long number, long firstSegment) throws IOException {
         named = number;
         Table table = openOrNull(number);
@@ -119,7 +124,7 @@ final class StartingStore {
         store = sound;
     }
 
-    /** A salvage cannot tell where the records are, so it takes those of every table. */
+    /** Takes the records of every table, for a salvage that cannot tell which table is current. */
     void fromAllTables() throws IOException {
         for (long number : found) {
             Table table = openOrNull(number);
@@ -155,7 +160,10 @@ final class StartingStore {
         }));
     }
 
-    /** The last resort, because single files may still have records that were removed. */
+    /**
+     * Copies the records of a table's individual files. This is the last resort, because those files may still contain
+     * removed records.
+     */
     private void copyFiles(long number) throws IOException {
         if (!found.contains(number)) {
             return;
@@ -219,7 +227,7 @@ final class StartingStore {
         }
     }
 
-    /** Refuses to take the records of a table into a memory that cannot hold them. */
+    /** Refuses to continue converting a table whose records do not fit in memory. */
     private void requireMemory() {
         long limit = settings.memory().recordBytes();
         if (named != 0 && store != null && store.recordMemory().claimedMemory() > limit) {
@@ -232,7 +240,7 @@ final class StartingStore {
         }
     }
 
-    /** Gives up a new table that finds no room, before all the records that it refuses fill the heap. */
+    /** Gives up on a new table that has filled the disk, before the records that the table refuses fill the heap. */
     void requireDisk() {
         if (store instanceof DiskStore onDisk && onDisk.isFull() && needsSnapshot()) {
             throw tableIsFull();
@@ -243,7 +251,10 @@ final class StartingStore {
         return noRoom("the disk had " + usableBefore + " bytes free and filled up after " + store.size() + " records");
     }
 
-    /** The last steps before the snapshot that commits a copy: makes sure that it has room, and that no crash costs a damaged table. */
+    /**
+     * Prepares for the snapshot that commits a copy: checks that the snapshot has space, and marks damaged tables so
+     * that a start after a crash does not delete them.
+     */
     void prepareCommit() throws IOException {
         requireMemory();
         if (store != null && needsSnapshot()) {
@@ -274,14 +285,14 @@ final class StartingStore {
         }
     }
 
-    /** Deletes a new table that no snapshot can name yet: a refused start must not leave the disk full. */
+    /** Deletes a new table that no snapshot can name yet, because a failed start must not leave the disk full. */
     void abandon() throws IOException {
         if (!committing && number() != 0 && needsSnapshot()) {
             tables.delete(number());
         }
     }
 
-    /** Why this start takes longer than others, as an addition to the name of the file that it reads. */
+    /** Returns why this start takes longer than usual, as a suffix for the name of the file being read. */
     String purpose() {
         if (suspect != null) {
             return " (verifying)";
@@ -308,20 +319,21 @@ final class StartingStore {
         return Math.max(sourceBytes, copiedBytes);
     }
 
-    /** Null until the checkpoint's table was accepted, or {@link #create} was called. */
+    /** Returns the store, or null until the checkpoint's table has been accepted or {@link #create} has been called. */
     Store store() {
         return store;
     }
 
     /**
-     * Makes the new store.
+     * Creates the new store.
      *
-     * @param seed for a store in memory
-     * @param snapshotBytes length of the snapshot that is going to be copied
-     * @param logFollows false if the log does not go on where that snapshot ends, so a table may hold what lies between
+     * @param seed the hash seed of an in-memory store
+     * @param snapshotBytes the length of the snapshot that will be copied
+     * @param logFollows false if the log does not continue where that snapshot ends, in which case a table may hold the
+     *     records in between
      */
     void create(long seed, long snapshotBytes, boolean logFollows) throws IOException {
-        // Leftovers may hold the room that is needed now. A salvage may still need their records.
+        // Leftover tables may occupy space that is needed now, but a salvage may still need their records.
         if (logFollows && !skips.isSalvaging()) {
             dropTablesExcept(named);
         }
@@ -338,7 +350,7 @@ final class StartingStore {
         Durable.syncDirectory(ports.disk());
     }
 
-    /** The table in use; 0 without one. */
+    /** The number of the table in use, or 0 if there is none. */
     long number() {
         return store instanceof DiskStore onDisk ? onDisk.number() : 0;
     }
@@ -348,12 +360,12 @@ final class StartingStore {
         return number() != named;
     }
 
-    /** Gets rid of the other tables, once {@code snapshot.json} says where the records are. */
+    /** Deletes or sets aside all other tables. Call this once {@code snapshot.json} says where the records are. */
     void dropOtherTables() throws IOException {
         dropTablesExcept(number());
     }
 
-    /** The present names of the damaged tables that were dropped. */
+    /** The new names of the damaged tables that were set aside. */
     List<String> setAside() {
         return setAside;
     }
