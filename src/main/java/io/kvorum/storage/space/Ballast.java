@@ -14,16 +14,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A file that only takes space, for a store on disk. Other programs do not respect the reserve, and deletes free nothing without room
- * for the log and for a compaction. So the file is deleted when a quarter of the reserve is gone. It is as large as the other three
- * quarters, which on an otherwise full disk lets deletes pass the {@link SpaceGuard}, and no other writes. Used on the store's thread.
+ * A file that holds back disk space for the disk engine. Other programs do not respect the reserve, and deletes free
+ * nothing unless there is space for the log and for a compaction. The file is therefore deleted once a quarter of the
+ * reserve is gone. It is as large as the other three quarters, so on an otherwise full disk deletes then pass the
+ * {@link SpaceGuard}, while other writes do not. Used on the store's thread.
  */
 public final class Ballast {
 
     public static final String FILE = "ballast";
     static final long CHECK_MILLIS = 1_000;
 
-    /** A program that is still filling the disk would take this room too. Most give up when they find none. */
+    /**
+     * The release is delayed because a program that is still filling the disk would take the released space too. Most
+     * such programs give up when the disk is full.
+     */
     public static final int CHECKS_BEFORE_RELEASE = 3;
 
     /** The file grows in steps, because it shares the disk's thread with the log. */
@@ -32,7 +36,7 @@ public final class Ballast {
     private static final long STEP_MILLIS = 50;
     private static final long RETRY_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-    /** Of the linear congruential generator in Knuth's MMIX. */
+    /** The multiplier of the linear congruential generator in Knuth's MMIX. */
     private static final long MULTIPLIER = 6364136223846793005L;
 
     private final StoragePorts ports;
@@ -59,7 +63,7 @@ public final class Ballast {
         this.notices = notices;
     }
 
-    /** Looks after the file from now on, if the records are on disk. */
+    /** Starts to maintain the file, if the records are on disk. */
     public static Ballast start(StoragePorts ports, StorageSettings settings, Consumer<String> notices) {
         Ballast ballast = new Ballast(ports, settings, notices);
         if (settings.engine() == EngineType.DISK) {
@@ -68,13 +72,13 @@ public final class Ballast {
         return ballast;
     }
 
-    /** Leaves the file as it is. */
+    /** Stops maintaining the file, and leaves it as it is. */
     public void stop() {
         stopped = true;
         next.cancel();
     }
 
-    /** Deletes the file if a start may need its room. Background only. */
+    /** Deletes the file if recovery may need its space. Runs only in the background. */
     public static void releaseForStart(Disk disk, StorageSettings settings) throws IOException {
         boolean copiesRecords = settings.engine() == EngineType.MEMORY || settings.salvage();
         if (disk.exists(FILE) && (copiesRecords || SegmentWriter.usableBytes(disk) < disk.size(FILE))) {
@@ -117,7 +121,7 @@ public final class Ballast {
             disk.delete(FILE);
             return Change.RELEASED;
         }
-        // Small differences are ignored: the table's needs change with every write.
+        // Small differences are ignored, because the table's needs change with every write.
         long step = Math.min(STEP_BYTES, wanted / 8);
         if (size > wanted + wanted / 2) {
             try (DiskFile file = disk.open(FILE)) {
@@ -131,7 +135,7 @@ public final class Ballast {
     }
 
     private void grow(long size, int bytes) throws IOException {
-        // A file system that compresses would give zeros no space.
+        // Use noise, because a compressing file system would allocate no space for zeros.
         ByteBuffer noise = ByteBuffer.allocate(bytes);
         long state = size;
         while (noise.remaining() >= Long.BYTES) {
@@ -142,7 +146,7 @@ public final class Ballast {
             file.write(size, noise.clear());
             file.sync();
         } catch (IOException e) {
-            // Under a quota, the file would keep the last of the room from the records.
+            // Under a file system quota, the file would otherwise take the last free space away from the records.
             disk.delete(FILE);
             throw e;
         }

@@ -1,11 +1,16 @@
 package io.kvorum.storage.space;
 
-/** Decides when rewriting a whole table is worth the room that it frees. */
+/** The policy that decides when rewriting a whole table is worth the space that it frees. */
 final class FullCompactions {
-    /** A compaction that gains this part of the table costs at most so many times what was deleted. */
+    /**
+     * A compaction that frees at least the table's size divided by this number rewrites at most this many times the
+     * deleted bytes.
+     */
     private static final int MIN_FREED_PART = 20;
 
-    /** Before a smaller gain, the disk rests so many times as long as the last compaction took. */
+    /**
+     * Before a compaction with a smaller gain, the disk rests for this many times the duration of the last compaction.
+     */
     private static final int RESTS = 20;
 
     private long lastFreedBytes;
@@ -13,10 +18,11 @@ final class FullCompactions {
     private long endedNanos;
 
     /**
-     * A small gain counts only if it at least doubles the room for writes. It also waits for the end of the rest, unless it is more
-     * than twice the last gain: an operator who deletes much must not wait because a little had expired before.
+     * Whether to compact now. A small gain counts only if it at least doubles the space left for writes. It must also
+     * wait until the disk has rested, unless it is more than twice the last gain: an operator who deletes a lot must
+     * not wait because a few values expired earlier.
      *
-     * @param roomBytes free space above the reserve; negative when writes are refused
+     * @param roomBytes the free space above the reserve; negative while writes are refused
      */
     boolean isWorthwhile(long freedBytes, long tableBytes, long roomBytes, long nowNanos) {
         boolean mayRepeat = freedBytes > 2 * lastFreedBytes || nowNanos - endedNanos >= RESTS * lastNanos;

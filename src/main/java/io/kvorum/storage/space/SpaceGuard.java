@@ -11,11 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Refuses writes before they are appended while the disk has less room than the reserve, and notices by itself when there
- * is room again: room is sampled with every batch, or once a second while batches take none, and while there is too little.
+ * The guard of the disk reserve. It refuses writes before they are appended while the free space is below the reserve,
+ * and notices when space is available again. Free space is sampled with every batch. It is sampled once a second
+ * instead while batches allocate no new space, and while too little is free.
  *
- * <p>A disk may be full although it seems to have room, for example where there is a quota. Whatever was on its way then is
- * taken back, and costs the node its actor, so the next try waits, and twice as long each time until a batch lands.
+ * <p>A disk may be full although it reports free space, for example under a file system quota. The pending writes are
+ * then dropped, which costs the node its actor. The next attempt therefore waits, and the wait doubles each time until
+ * a batch is written.
  */
 public final class SpaceGuard {
     private static final long RESAMPLE_MILLIS = 1_000;
@@ -29,7 +31,7 @@ public final class SpaceGuard {
     private volatile boolean isFull;
     private boolean sampling;
     private boolean stopped;
-    /** Whether the disk was found full, and the next try has to wait. */
+    /** Whether a write found the disk full, so that the next attempt must wait. */
     private boolean pausing;
 
     private long nextPauseMillis = RESAMPLE_MILLIS;
@@ -44,12 +46,12 @@ public final class SpaceGuard {
     }
 
     /**
-     * Checks that there is room. What adds no value may use half of the reserve: without deletes nobody could make room, and
-     * the other half is left to the snapshot that makes it.
+     * Checks that the disk has space for a write. A write that adds no value may use half of the reserve, because
+     * deletes are the only way to free space. The other half is left for the snapshot that actually frees it.
      *
-     * @param pendingBytes what was appended since the last sample and is not in it
+     * @param pendingBytes the bytes that have been appended but are not reflected in the last sample
      * @param addsValue false for a delete
-     * @throws KvorumException DISK_FULL when there is not
+     * @throws KvorumException DISK_FULL if there is not enough space
      */
     public void require(long pendingBytes, boolean addsValue) {
         long reserveBytes = reserve.getAsLong();
@@ -66,14 +68,17 @@ public final class SpaceGuard {
         }
     }
 
-    /** The same where it takes a while to tell a delete: nobody asks while there is room for anything. */
+    /**
+     * Like {@link #require(long, boolean)}, but evaluates {@code addsValue}, which may be costly, only when space is
+     * short.
+     */
     public void require(long pendingBytes, BooleanSupplier addsValue) {
         if (lacksRoomFor(pendingBytes)) {
             require(pendingBytes, addsValue.getAsBoolean());
         }
     }
 
-    /** Whether writes would be refused if the disk had so many bytes less. */
+    /** Whether writes would be refused if the disk had this many fewer bytes free. */
     public boolean lacksRoomFor(long bytes) {
         return !hasRoom(bytes, reserve.getAsLong());
     }
@@ -101,9 +106,10 @@ public final class SpaceGuard {
     }
 
     /**
-     * A batch is on the disk.
+     * Notes that a batch has been written.
      *
-     * @param usable room left now, {@link SegmentWriter.Landed#NOT_SAMPLED} when nobody looked, for the batch took none
+     * @param usable the free space now, or {@link SegmentWriter.Landed#NOT_SAMPLED} if it was not sampled because the
+     *     batch allocated none
      */
     public void landed(long usable) {
         nextPauseMillis = RESAMPLE_MILLIS;
@@ -114,7 +120,7 @@ public final class SpaceGuard {
         }
     }
 
-    /** Somebody looked how much room is left. */
+    /** Takes a new sample of the free space into account. */
     public void sampled(long usable) {
         usableBytes = usable;
         isFull = lacksRoomFor(0);
@@ -123,18 +129,18 @@ public final class SpaceGuard {
         }
     }
 
-    /** Whether the last sample left no room for values. Callable from any thread. */
+    /** Whether the last sample left no space for new values. Callable from any thread. */
     public boolean isFull() {
         return isFull;
     }
 
-    /** Samples no more. */
+    /** Stops sampling. */
     public void stop() {
         stopped = true;
         pauseEnd.cancel();
     }
 
-    /** A write found the disk full, whatever the last sample said. */
+    /** Notes that a write found the disk full, regardless of the last sample. */
     public void full() {
         sampled(0);
         if (!stopped) {

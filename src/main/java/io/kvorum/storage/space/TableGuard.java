@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Looks after the table of a store on disk. It refuses writes that the table could not take, and retries rows that found no room.
- * It compacts the table when the records have shrunk. A start reads no rows, so it also has all of them verified once a week.
- * Used on the store's thread.
+ * The caretaker of the disk engine's table. It refuses writes that the table could not take, retries rows that found
+ * the disk full, and compacts the table when the records have shrunk. Startup reads no rows, so this class also has
+ * every row verified once a week. Used on the store's thread.
  */
 public final class TableGuard {
     public static final long RETRY_MILLIS = 1_000;
     public static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
     public static final int MIN_FREED_BYTES = 1 << 20;
-    /** A compaction waits for the end of a wave of deletes, but no longer than so many checks. */
+    /** A compaction waits until a wave of deletes is over, but for at most this many checks. */
     private static final int MAX_WAITS = 60;
 
     private static final long UPGRADE_PAUSE_MILLIS = 20;
@@ -50,7 +50,11 @@ public final class TableGuard {
         void run() throws IOException;
     }
 
-    /** @param fatal hears that the table cannot be trusted any more */
+    /**
+     * Creates a guard that does nothing until {@link #start}.
+     *
+     * @param fatal called when the table can no longer be trusted
+     */
     public TableGuard(DiskStore store, StoragePorts ports, long diskReserveBytes, Consumer<Throwable> fatal) {
         this.diskReserveBytes = diskReserveBytes;
         this.store = store;
@@ -78,7 +82,8 @@ public final class TableGuard {
     }
 
     /**
-     * To be called before a record is appended to the log: afterwards the table has to take it.
+     * Checks that the table can take a record. Call this before appending to the log, because afterwards the table must
+     * take the record.
      *
      * @throws KvorumException DISK_FULL or OVERLOADED
      */
@@ -94,19 +99,24 @@ public final class TableGuard {
         return room.usableBytes() - workingBytes() - diskReserveBytes;
     }
 
-    /** What the table takes now, and what it may still grow by. Callable from any thread. */
+    /** The table's current size plus the bytes by which it may still grow. Callable from any thread. */
     public long capacityBytes() {
         Room sampled = room;
         double free = (double) sampled.usableBytes() - sampled.table().reserveBytes() - diskReserveBytes;
         return (long) Math.max(0, free + sampled.table().bytes());
     }
 
-    /** Makes the table's rows durable in the background. An idle node takes no checkpoint, which would do that. */
+    /**
+     * Makes the table's rows durable in the background. A checkpoint would do that too, but an idle node takes none.
+     */
     public void flush() {
         onReader(store.table()::flush, () -> {}, () -> {});
     }
 
-    /** The directory is durably at this level. Upgrades the table's indexes in the background if that allows it. */
+    /**
+     * Notes that the directory is durably at this level, and upgrades the table's indexes in the background if the
+     * level allows it.
+     */
     public void useLevel(int level) {
         unlessStopped(() -> {
             store.useLevel(level);
@@ -117,7 +127,10 @@ public final class TableGuard {
         });
     }
 
-    /** Like a delete, the upgrade may use part of the reserve: expired values are freed only once it has indexed them. */
+    /**
+     * Like a delete, the upgrade may use part of the reserve, because expired values are freed only once the upgrade
+     * has indexed them.
+     */
     private void upgrade() {
         if (store.isFull() || store.table().isBehind() || roomBytes() < -diskReserveBytes / 4) {
             later(RETRY_MILLIS, this::upgrade);
@@ -139,7 +152,9 @@ public final class TableGuard {
         });
     }
 
-    /** When the disk does not tell, the last figures stand. */
+    /**
+     * Samples the free space and the table's size once a second. If sampling fails, the previous figures stay in use.
+     */
     private void sample() {
         ports.readers()
                 .run(
@@ -164,7 +179,10 @@ public final class TableGuard {
         }
     }
 
-    /** The table compacts by itself only as it is written to. Tombstones are too small for that, and a full disk takes nothing else. */
+    /**
+     * Compacts the table after many deletes. On its own, the table compacts only in response to writes, but tombstones
+     * are too small to trigger that, and a full disk accepts no other writes.
+     */
     private void compactIfShrunk() {
         long shrunk = store.shrunkBytes();
         boolean isShrinking = shrunk > lastShrunkBytes;
@@ -179,17 +197,20 @@ public final class TableGuard {
         compactionStep(store.table()::compact, () -> {
             store.markCompacted(shrunk);
             compactions.ended(shrunk, begunNanos, ports.clock().nanoTime());
-            // An idle node takes no checkpoint, and would compact again after each start.
+            // Flush, because an idle node takes no checkpoint and would otherwise compact again after each restart.
             compactionStep(store.table()::flush, () -> compacting = false);
         });
     }
 
-    /** A compaction that fails loses nothing. If the table cannot go on, its next batch says so. */
+    /**
+     * Runs one step of a compaction. A failed compaction loses nothing, and if the table is unusable, its next batch
+     * reports that.
+     */
     private void compactionStep(TableWork work, TableWork then) {
         onReader(work, then, () -> later(COMPACTION_RETRY_MILLIS, () -> compacting = false));
     }
 
-    /** @param failed runs after any failure other than damage, which stops the node */
+    /** Runs work on a reader thread. Damage stops the node, and any other failure runs {@code failed}. */
     private void onReader(TableWork work, TableWork then, Runnable failed) {
         ports.readers()
                 .run(
@@ -219,7 +240,10 @@ public final class TableGuard {
         });
     }
 
-    /** Readers may still be at work when the node stops and closes the table. */
+    /**
+     * Skips the work after {@link #stop}, because readers may still call back once the node has stopped and closed the
+     * table.
+     */
     private void unlessStopped(TableWork work) {
         try {
             if (!stopped) {

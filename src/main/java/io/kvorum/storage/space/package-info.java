@@ -1,2 +1,5 @@
-/** Keeps disk space in reserve, and refuses writes that the log or the table could not take. Begin at {@code SpaceGuard}. */
+/**
+ * The disk reserve, and the guards that refuse writes which the log or the table could not take. Start at
+ * {@code SpaceGuard}.
+ */
 package io.kvorum.storage.space;
