@@ -1,7 +1,7 @@
 package io.kvorum.storage.quota;
 
 /**
- * How much the keys with one prefix may take on a node.
+ * A limit on the space that the keys with one prefix may use on a node.
  *
  * @param limit in bytes, or in percent of the node's capacity
  */

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
-/** Puts quotas in force, and has the store count the records of new prefixes in the background. Used on the store's thread. */
+/**
+ * The holder of a node's current quotas, which has the store count the records of new prefixes in the background. The
+ * store only counts, and refuses nothing because of a quota. Used on the store's thread.
+ */
 public final class QuotaKeeper {
     private final Store store;
     private final Scheduler scheduler;
@@ -21,8 +24,11 @@ public final class QuotaKeeper {
     private boolean isCounting;
 
     /**
-     * @param capacity how many bytes of records like the counter's the node can hold; called from any thread
-     * @param counted runs when a count has ended
+     * Creates a keeper without quotas.
+     *
+     * @param capacity how many bytes the node can hold of records like those that the counter has seen; called from any
+     *     thread
+     * @param counted runs when a count is complete
      */
     public QuotaKeeper(
             Store store,
@@ -43,7 +49,7 @@ public final class QuotaKeeper {
         return inForce;
     }
 
-    /** Replaces all quotas. A prefix that stays keeps its counter. */
+    /** Replaces all quotas. A prefix that already had a quota keeps its counter. */
     public void set(List<Quota> quotas) {
         List<PrefixCounter> counters =
                 store.countPrefixes(quotas.stream().map(Quota::prefix).toList());

@@ -12,19 +12,22 @@ import java.util.stream.IntStream;
 public final class Quotas {
     public static final Quotas NONE = new Quotas(List.of(), List.of(), counter -> 0, () -> 0);
 
-    /** Longer than an early purge takes by default, so that a client which waits for one need not keep trying. */
+    /**
+     * How long a refused write marks its quota as full. This is longer than an early purge takes by default, so a
+     * client that waits for the purge need not keep retrying.
+     */
     private static final long REFUSAL_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final List<Quota> quotas;
     private final List<PrefixCounter> counters;
     private final ToLongFunction<PrefixCounter> capacity;
     private final LongSupplier nanoTime;
-    /** The last one of each quota, or null. */
+    /** The last refusal of each quota, or null. */
     private final AtomicReferenceArray<Refusal> refusals;
 
     private record Refusal(long bytes, long nanos) {}
 
-    /** @param counters one for each quota, in the same order */
+    /** Creates the quotas from two lists in the same order: each quota has one counter. */
     Quotas(
             List<Quota> quotas,
             List<PrefixCounter> counters,
@@ -41,7 +44,10 @@ public final class Quotas {
         return quotas.isEmpty();
     }
 
-    /** The first quota of the key that has no room for so many more bytes; null if all have. Nested quotas all apply. */
+    /**
+     * Returns the first of the key's quotas that this many more bytes would exceed, or null if there is none. Nested
+     * quotas all apply.
+     */
     public QuotaUsage exceededBy(String key, long bytes) {
         for (int i = 0; i < quotas.size(); i++) {
             if (key.startsWith(quotas.get(i).prefix())) {
@@ -54,7 +60,10 @@ public final class Quotas {
         return null;
     }
 
-    /** Notes that a write was refused which needed so many bytes. One that exceeds the whole quota says nothing about its usage. */
+    /**
+     * Records that a write of this size was refused. A write larger than the whole quota is ignored, because it says
+     * nothing about the usage.
+     */
     public void refused(QuotaUsage exceeded, long bytes) {
         if (bytes <= exceeded.limitBytes()) {
             refusals.set(quotas.indexOf(exceeded.quota()), new Refusal(bytes, nanoTime.getAsLong()));
@@ -65,7 +74,7 @@ public final class Quotas {
         return IntStream.range(0, quotas.size()).mapToObj(this::usage).toList();
     }
 
-    /** Of one quota, by its position in the configuration. */
+    /** Returns the usage of the quota at this index in the configuration. */
     public QuotaUsage usage(int index) {
         Quota quota = quotas.get(index);
         PrefixCounter counter = counters.get(index);
