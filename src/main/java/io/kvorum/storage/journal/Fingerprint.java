@@ -6,7 +6,10 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.nio.charset.StandardCharsets;
 
-/** 64 bits that stand for the ETags of a key's values. Nodes compare them, so the way they are made never changes. */
+/**
+ * A 64-bit hash of the ETags of a key's values. Nodes compare fingerprints with each other, so the algorithm must never
+ * change.
+ */
 public final class Fingerprint {
     /** The fingerprint of a key without a value. */
     public static final long NO_VALUE = 0;
@@ -26,7 +29,7 @@ public final class Fingerprint {
     }
 
     /**
-     * What one value adds to a fingerprint.
+     * The contribution of one value to a fingerprint.
      *
      * @param actorHash XXH3 of the actor's name in UTF-8
      */

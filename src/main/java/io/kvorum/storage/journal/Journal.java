@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Numbers the durable changes of followed keys, in bounded memory. It keeps one entry for each key, at the position of its last change.
+ * A numbered list of the durable changes to watched keys, in bounded memory. Each key has one entry, at the position of
+ * its last change.
  *
- * <p>Nodes that serve watches subscribe to filters, and poll for the keys that changed under them. A filter stays recorded for ten minutes
- * after its last subscription, so that a follower can resume through any node. One thread at a time.
+ * <p>Nodes that serve watches subscribe to filters, and poll for the matching keys that have changed. The journal keeps
+ * recording a filter for ten minutes after its last subscription, so that a client can resume its watch through any
+ * node. Used by one thread at a time.
  */
 public final class Journal {
     /** Serving nodes renew their subscriptions every few seconds. */
@@ -27,7 +29,7 @@ public final class Journal {
     private static final int MAX_SUBSCRIBERS = 4_096;
     private static final int PAGE_KEYS = 4_096;
 
-    /** Estimates of the heap beside the text of the key or prefix. */
+    /** Estimates of the heap that an entry and a recording use, in addition to the text of the key or prefix. */
     private static final int ENTRY_BYTES = 240;
 
     private static final int RECORDING_BYTES = 360;
@@ -46,21 +48,25 @@ public final class Journal {
     /**
      * The keys that changed for one subscriber.
      *
-     * @param next where the next poll goes on; the journal's position unless more keys are left
-     * @param droppedUpTo the position of the last entry that was dropped before the subscriber had it; 0 when none was
+     * @param next the position at which the next poll continues; the journal's position unless more keys are left
+     * @param droppedUpTo the position of the last entry that was dropped before the subscriber had polled it, or 0 if
+     *     there is none
      */
     public record Page(List<String> keys, long next, long droppedUpTo) {}
 
-    /** @param subscribers who is to be told of it */
+    /** The last change of one key, with the subscribers that must be told of it. */
     private record Entry(String key, long position, List<Subscriber> subscribers) {}
 
-    /** @param since tells it from every other subscription of this journal */
+    /**
+     * One node's subscription to one filter. The position {@code since} distinguishes it from every other subscription
+     * in this journal.
+     */
     private record Subscription(long since, long renewedNanos) {}
 
     private static final class Recording {
         private final KeyFilter filter;
         private final Map<Subscriber, Subscription> subscriptions = new LinkedHashMap<>(2);
-        /** All changes behind this position have their entry. */
+        /** Every change after this position still has its entry. */
         private long floor;
 
         private long renewedNanos;
@@ -73,11 +79,11 @@ public final class Journal {
 
     private static final class Subscriber {
         private final String node;
-        /** The position of the last change for it. */
+        /** The position of the last change for this subscriber. */
         private long last;
-        /** The position of the last entry for it that was dropped. */
+        /** The position of the last entry for this subscriber that was dropped. */
         private long floor;
-        /** It has had all entries up to this position. */
+        /** The subscriber has received all entries up to this position. */
         private long polled;
 
         private long seenNanos;
@@ -88,10 +94,10 @@ public final class Journal {
     }
 
     /**
-     * Records nothing yet.
+     * Creates a journal that records nothing until the first subscription.
      *
-     * @param maxBytes of heap; half for the entries, half for the filters
-     * @param wake told of each subscriber for which something has changed
+     * @param maxBytes the heap limit; half is for the entries, and half for the filters
+     * @param wake receives the name of each subscribing node for which a key has changed
      */
     public Journal(long maxBytes, Clock clock, Consumer<String> wake) {
         this.maxBytes = maxBytes;
@@ -99,12 +105,12 @@ public final class Journal {
         this.wake = wake;
     }
 
-    /** Whether any key is followed. */
+    /** Whether any key is being recorded. */
     public boolean isRecording() {
         return !recordings.isEmpty();
     }
 
-    /** Whether this key is followed. */
+    /** Whether this key is being recorded. */
     public boolean isRecording(String key) {
         return !recordings.matching(key).isEmpty();
     }
@@ -164,7 +170,7 @@ public final class Journal {
     /**
      * Begins or renews a subscription.
      *
-     * @return the same number for as long as the subscription has lasted without a break
+     * @return a number that stays the same for as long as the subscription lasts without interruption
      */
     public long subscribe(String node, KeyFilter filter) {
         Subscriber subscriber = subscriber(node);
@@ -200,17 +206,17 @@ public final class Journal {
         return subscriber;
     }
 
-    /** The position of the last change under the node's subscriptions; 0 before the first. */
+    /** The position of the last change that matches the node's subscriptions, or 0 before the first. */
     public long lastChangeFor(String node) {
         return subscriber(node).last;
     }
 
-    /** The position up to which the node has had its changes. */
+    /** The position up to which the node has received its changes. */
     public long polledBy(String node) {
         return subscriber(node).polled;
     }
 
-    /** The keys that changed under the node's subscriptions behind this position. */
+    /** Returns the keys that match the node's subscriptions and changed after this position. */
     public Page poll(String node, long after) {
         Subscriber subscriber = subscriber(node);
         subscriber.polled = after;
@@ -229,7 +235,10 @@ public final class Journal {
         return new Page(keys, position, droppedUpTo);
     }
 
-    /** The keys of a filter that changed behind this position; empty when the journal does not reach back that far. */
+    /**
+     * Returns the keys that match a filter and changed after this position, or empty if the journal does not reach back
+     * that far.
+     */
     public Optional<List<String>> changedSince(KeyFilter filter, long after) {
         Recording recording = recordings.get(filter);
         if (recording == null || after < recording.floor) {
@@ -245,7 +254,10 @@ public final class Journal {
                 .toList());
     }
 
-    /** Ends what nobody has renewed; says whether anything is left, so that this must be called again. */
+    /**
+     * Drops the subscriptions, filters and subscribers that have not been renewed. Returns true if any remain, so that
+     * another call is needed.
+     */
     public boolean expire() {
         long now = clock.nanoTime();
         for (Recording recording : List.copyOf(recordings.values())) {

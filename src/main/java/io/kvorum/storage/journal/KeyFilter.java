@@ -3,17 +3,15 @@ package io.kvorum.storage.journal;
 import java.util.Objects;
 
 /**
- * The keys that a watch follows.
+ * The set of keys that a watch follows: one key, or all keys with a prefix.
  *
- * @param prefix what they begin with
- * @param exact whether only the key that equals the prefix is meant
+ * @param exact whether the filter matches only the key that equals the prefix
  */
 public record KeyFilter(String prefix, boolean exact) {
     public KeyFilter {
         Objects.requireNonNull(prefix, "prefix");
     }
 
-    /** Whether the key is one of them. */
     public boolean matches(String key) {
         return exact ? key.equals(prefix) : key.startsWith(prefix);
     }

@@ -9,18 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A map from filters that also finds those that match a key, without a look at the others. One thread at a time. */
+/**
+ * A map keyed by filters that finds the filters matching a key without scanning all the others. Used by one thread at a
+ * time.
+ */
 public final class KeyFilterMap<V> {
     private final Map<KeyFilter, V> all = new LinkedHashMap<>();
     private final Map<String, V> keys = new HashMap<>();
     private final TreeMap<String, V> prefixes = new TreeMap<>();
 
-    /** Null when the filter is not in the map. */
+    /** Returns the filter's value, or null if the filter is not in the map. */
     public V get(KeyFilter filter) {
         return all.get(filter);
     }
 
-    /** Adds or replaces, and makes the filter the last of {@link #values}. */
+    /** Adds or replaces a value, and moves it to the end of {@link #values}. */
     public void put(KeyFilter filter, V value) {
         all.remove(filter);
         all.put(filter, value);
@@ -36,7 +39,7 @@ public final class KeyFilterMap<V> {
         return all.isEmpty();
     }
 
-    /** In the order in which they were put; an unmodifiable view. */
+    /** Returns an unmodifiable view of the values, in the order in which they were last put. */
     public Collection<V> values() {
         return Collections.unmodifiableCollection(all.values());
     }
@@ -54,7 +57,8 @@ public final class KeyFilterMap<V> {
                 found.add(prefixes.get(prefix));
                 prefix = prefixes.lowerKey(prefix);
             } else {
-                // A longer prefix of the key would have sorted between the two.
+                // No longer prefix of the key can be in the map, because it would sort between this candidate and the
+                // key.
                 prefix = prefixes.floorKey(commonPrefix(key, prefix));
             }
         }

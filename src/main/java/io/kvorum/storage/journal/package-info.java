@@ -1,5 +1,5 @@
 /**
- * What a node remembers for watches: which of the followed keys changed, and in which order. Begin at {@code Journal}. Nothing here goes
- * on disk. {@code replication/watch} explains the protocol.
+ * The journal behind watches: which watched keys have changed on this node, and in which order. Start at
+ * {@code Journal}. Nothing here is written to disk. {@code replication/watch} explains the protocol.
  */
 package io.kvorum.storage.journal;
