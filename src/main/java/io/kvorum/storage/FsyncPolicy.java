@@ -2,13 +2,13 @@ package io.kvorum.storage;
 
 import java.util.Locale;
 
-/** When the log is forced to disk, and so what an acknowledgement promises. */
+/** The rule for when the log is forced to disk, which determines what an acknowledgement guarantees. */
 public enum FsyncPolicy {
-    /** Before every acknowledgement, one fsync for all writes that came together. */
+    /** Before every acknowledgement, with one fsync for all writes of a group commit. */
     ALWAYS,
-    /** On a timer: a power failure may take the writes of one interval, a killed process takes none. */
+    /** On a timer. A power failure may lose the writes of one interval; a killed process loses none. */
     INTERVAL,
-    /** When the operating system likes: a power failure may take more. */
+    /** Whenever the operating system chooses, so a power failure may lose more than with {@link #INTERVAL}. */
     NEVER;
 
     /** The name used in configuration, for example {@code always}. */

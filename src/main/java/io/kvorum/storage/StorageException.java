@@ -2,7 +2,10 @@ package io.kvorum.storage;
 
 import java.util.Objects;
 
-/** A data directory that cannot be used; the message names file, place and ways out, for the person who starts the node. */
+/**
+ * The failure to open a data directory. The message is for the operator, and names the file, the position and the
+ * remedies.
+ */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,28 +20,27 @@ public final class StorageException extends RuntimeException {
         this(kind, message, null);
     }
 
-    /** What is wrong. */
     public Kind kind() {
         return kind;
     }
 
-    /** What can be wrong with a data directory. */
+    /** The reasons why a data directory cannot be used. */
     public enum Kind {
         /** Data that was safely on disk is damaged or missing. */
         CORRUPT,
-        /** Another process, or another node in this one, uses the directory. */
+        /** Another process, or another node in this process, is using the directory. */
         LOCKED,
         /** The directory belongs to another node. */
         WRONG_NODE,
         /** The directory belongs to another cluster. */
         WRONG_CLUSTER,
-        /** The directory's keys were spread over the cluster by other settings. */
+        /** The directory's keys were placed on the ring with different settings. */
         WRONG_PLACEMENT,
         /** A newer version wrote the directory. */
         UNKNOWN_FORMAT,
         /** The operating system refused an operation. */
         IO,
-        /** Its records do not fit into the memory of this node. */
+        /** The directory's records do not fit in this node's memory. */
         OUT_OF_MEMORY
     }
 }

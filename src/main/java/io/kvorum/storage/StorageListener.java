@@ -2,45 +2,52 @@ package io.kvorum.storage;
 
 import java.util.function.LongSupplier;
 
-/** What a store tells its owner. All calls come on the owner's loop. */
+/** The events that a store reports to its node. All methods are called on the store's thread. */
 public interface StorageListener {
     /**
-     * A group commit is durable as far as the fsync policy promises.
+     * A group commit is as durable as the fsync policy promises.
      *
-     * @param records records in it
-     * @param bytes bytes written, commit line included
-     * @param fsyncNanos how long its fsync took, 0 when the policy did without
+     * @param records the number of records in the commit
+     * @param bytes the bytes written, including the commit line
+     * @param fsyncNanos the duration of the fsync, or 0 if the policy required none
      */
     void batchCommitted(int records, long bytes, long fsyncNanos);
 
-    /** The disk can no longer be trusted: the node must stop with a failure. The store takes no further write. */
+    /**
+     * The disk can no longer be trusted, and the node must stop with a failure. The store accepts no further writes.
+     */
     void fatal(Throwable cause);
 
     /**
-     * Recovery goes on.
+     * Recovery has made progress.
      *
      * @param file the file being read
-     * @param bytesRead bytes read so far, over all files
-     * @param bytesTotal bytes to read, over all files
-     * @param keys keys held so far
+     * @param bytesRead the bytes read so far, over all files
+     * @param bytesTotal the bytes to read, over all files
+     * @param keys the keys loaded so far
      */
     void recoveryProgress(String file, long bytesRead, long bytesTotal, int keys);
 
-    /** Something an operator should read in the log: a torn tail was cut, records were skipped, and the like. */
+    /**
+     * Passes on a message for the operator's log, for example that a torn tail was truncated or records were skipped.
+     */
     void notice(String message);
 
     /** A write or record was refused because its timestamp is too far ahead of this node's clock. */
     void skewRefused();
 
-    /** The records are in a table. The supplier tells their uncompressed length, on any thread. */
+    /**
+     * The disk engine has opened its table. The supplier returns the records' uncompressed length, and may be called
+     * from any thread.
+     */
     default void tableOpened(LongSupplier recordBytes) {}
 
-    /** A snapshot is in place. */
+    /** A snapshot has been written and is now in use. */
     void snapshotTaken();
 
     /** A snapshot could not be written. */
     default void snapshotFailed() {}
 
-    /** A snapshot was asked for, and the last one lacks nothing, or too little for another. */
+    /** A requested snapshot was skipped, because nothing or too little has changed since the last snapshot. */
     default void snapshotNotDue() {}
 }

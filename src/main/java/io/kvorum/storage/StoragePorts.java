@@ -8,11 +8,11 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.port.Tables;
 
 /**
- * The world as a store sees it.
+ * The ports through which a store reaches the outside world.
  *
- * @param background takes all disk work; nothing else may use the disk's log and snapshot files
- * @param tables in the same directory as the disk's files
- * @param readers prefetch from a table and flush it; unlike the background, they may end their work in any order
+ * @param background runs all disk work; no other thread may use the disk's log and snapshot files
+ * @param tables the disk engine's tables, which are in the same directory as the disk's files
+ * @param readers prefetch from a table and flush it; unlike {@code background}, they may finish their work in any order
  */
 public record StoragePorts(
         Disk disk,
@@ -23,7 +23,7 @@ public record StoragePorts(
         Tables tables,
         Background readers) {
 
-    /** For a directory whose records are always in memory. */
+    /** Creates the ports for a store that always keeps its records in memory. */
     public StoragePorts(Disk disk, Background background, Clock clock, Scheduler scheduler, Entropy entropy) {
         this(disk, background, clock, scheduler, entropy, Tables.NONE, background);
     }

@@ -6,24 +6,24 @@ import io.kvorum.version.ConflictPolicy;
 import java.util.Objects;
 
 /**
- * How a store behaves.
+ * The settings of a store.
  *
- * @param nodeId the node whose data this is; a directory of another node is refused
- * @param clusterName the cluster whose data this is; a directory of another cluster is refused
- * @param build what runs here: a directory with forms that it does not know is refused
- * @param policy what becomes of concurrent writes
+ * @param nodeId the node that owns the data; another node's directory is refused
+ * @param clusterName the cluster that owns the data; another cluster's directory is refused
+ * @param build the running build; a directory with formats that this build does not know is refused
+ * @param policy how concurrent writes are reconciled
  * @param fsync when the log is forced to disk
  * @param fsyncIntervalMillis the timer of {@link FsyncPolicy#INTERVAL}, at least 1
- * @param segmentBytes a log segment that reached this size is followed by a new one
- * @param spaceBytes so much of a segment is written with empty lines before it is needed; 0 for none
- * @param batchRecords most records in one group commit, at least 1
- * @param batchBytes most bytes in one group commit; a single larger record is a batch of its own
- * @param maxSiblings a write that would leave more than this is refused
+ * @param segmentBytes the size at which the log starts a new segment
+ * @param spaceBytes how much of a segment is preallocated with blank lines; 0 for none
+ * @param batchRecords the maximum number of records in a group commit, at least 1
+ * @param batchBytes the maximum size of a group commit; a larger record forms a batch of its own
+ * @param maxSiblings a write that would leave more siblings is refused
  * @param maxSkewMillis a timestamp further ahead of the wall clock is refused
- * @param diskReserveBytes writes are refused while the disk has less room than this
- * @param memory how much of the heap it may take
- * @param salvage whether to go on past corruption: set damaged files aside and keep all that is readable
- * @param engine where the records are kept; a directory of the other engine is converted at the start
+ * @param diskReserveBytes writes are refused while the disk has less free space than this
+ * @param memory how much of the heap the store may use
+ * @param salvage whether to continue past corruption, setting damaged files aside and keeping everything readable
+ * @param engine where the records are kept; a directory of the other engine is converted at startup
  */
 public record StorageSettings(
         String nodeId,
@@ -58,7 +58,7 @@ public record StorageSettings(
         }
     }
 
-    /** The same with another engine. */
+    /** Returns a copy of these settings with another engine. */
     public StorageSettings with(EngineType other) {
         return new StorageSettings(
                 nodeId,
