@@ -14,8 +14,8 @@ import io.kvorum.storage.StorageException.Kind;
  *     torn tail
  */
 public record Damage(String file, long offset, String reason, String proof) {
-    public Damage provenBy(String quorumResult) {
-        return proof != null ? this : new Damage(file, offset, reason, quorumResult);
+    public Damage provenBy(String evidence) {
+        return proof != null ? this : new Damage(file, offset, reason, evidence);
     }
 
     public boolean isCorruption() {
