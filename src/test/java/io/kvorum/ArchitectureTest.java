@@ -260,11 +260,11 @@ class ArchitectureTest {
     void a_front_loop_reads_what_the_home_loop_publishes_and_asks_for_all_else_over_the_event_bus() {
         Pattern ofHomeLoop = Pattern.compile("io\\.kvorum\\."
                 + "(node\\.([a-z]+\\.)?((Coordinator|Home|Request|Storage)(Service|Verticle)|OwnStorage)|peer\\.Peers"
-                + "|replication\\.(Rounds|[a-z]+)|storage)\\..*");
+                + "|replication\\.(PaxosCoordinator|[a-z]+)|storage)\\..*");
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
                 + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
                 + "|Peers\\.(settings|link|isLearning|tellsOf)"
-                + "|Paxos\\.proposer|Rounds\\.requirePossible|OwnStorage\\.onFrontLoop)");
+                + "|Paxos\\.proposer|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
                 .haveNameMatching(
