@@ -33,9 +33,6 @@ final class OwnVertx {
     private final Vertx vertx;
     private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
 
-    /** Apart from the stages, so that a flood of calls keeps no mirror behind. */
-    private final CallbackPool listeners = new CallbackPool("kvorum-client-listener");
-
     /** A closed Vert.x fires no timeouts, so {@link #close} has to end these. They have numbers, because an identity hash is a call into the JVM. */
     private final Map<Long, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
@@ -106,11 +103,6 @@ final class OwnVertx {
         return stages.forCaller();
     }
 
-    /** Where the listener of a watch runs that this thread is starting. */
-    Executor listeners() {
-        return listeners.forCaller();
-    }
-
     <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Long number = begun.getAndIncrement();
@@ -144,7 +136,6 @@ final class OwnVertx {
         inFlight.values().forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
         VertxShutdown.close(vertx);
         stages.close();
-        listeners.close();
     }
 
     private static void awaitAll(Stream<CompletableFuture<?>> answers, Duration patience) {
