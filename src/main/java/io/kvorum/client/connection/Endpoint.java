@@ -1,5 +1,6 @@
 package io.kvorum.client.connection;
 
+import io.vertx.core.http.RequestOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;
@@ -66,6 +67,11 @@ public record Endpoint(boolean ssl, String host, int port, String prefix) {
     /** Without the parts of a URL where people put passwords and tokens. */
     public static String withoutSecrets(String text) {
         return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).+", "$1***");
+    }
+
+    /** Returns new options for a request to this endpoint, which still lack the URI. */
+    public RequestOptions newRequest() {
+        return new RequestOptions().setHost(host).setPort(port).setSsl(ssl);
     }
 
     @Override

@@ -88,13 +88,9 @@ public final class EndpointStats {
         return Math.max(patienceMillis(true), 2 * (writeNanos == 0 ? lastProbeMillis : roundTripMillis));
     }
 
-    private long usualMillis(boolean write) {
-        return NANOSECONDS.toMillis(write ? writeNanos : readNanos);
-    }
-
     /** After how long a call is overdue by this endpoint's standard. */
     public long patienceMillis(boolean write) {
-        return Math.max(MIN_PATIENCE_MILLIS, TOLERANCE * usualMillis(write));
+        return Math.max(MIN_PATIENCE_MILLIS, TOLERANCE * NANOSECONDS.toMillis(write ? writeNanos : readNanos));
     }
 
     /** Notes how long a health probe took. */

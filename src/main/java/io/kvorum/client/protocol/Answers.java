@@ -173,7 +173,7 @@ public final class Answers {
      */
     public static KvClientException failure(JsonObject problem, int status, boolean write, String requestId) {
         String code = textOr(problem, "code", "");
-        int found = problem.getValue("status") instanceof Integer said && isFailure(said) ? said : status;
+        int found = problem.getValue("status") instanceof Integer said && said >= 400 && said < 600 ? said : status;
         String title = textOr(problem, "title", "The server returned an error with no details");
         String detail = textOr(problem, "detail", title);
         Failure failure = new Failure(code, found, detail, textOr(problem, "requestId", requestId), null);
@@ -207,10 +207,6 @@ public final class Answers {
         } catch (ClassCastException | DateTimeException malformed) {
             return null;
         }
-    }
-
-    private static boolean isFailure(int status) {
-        return status >= 400 && status < 600;
     }
 
     private static String textOr(JsonObject problem, String member, String otherwise) {

@@ -20,7 +20,6 @@ public final class BatchItems {
     private static final int MAX_BYTES = 16 * 1024;
 
     private static final int ENVELOPE = 40;
-    private static final int ATTEMPT_BYTES = 160;
     private static final List<RequestField<?>> ATTEMPT_FIELDS =
             List.of(RequestFields.ID, RequestFields.DONE, RequestFields.WINDOW, RequestFields.FIRST);
     private static final byte[] OP = "{\"op\":\"".getBytes(StandardCharsets.US_ASCII);
@@ -61,7 +60,7 @@ public final class BatchItems {
     public static byte[] json(KvRequest request, RequestOptions attempt, Long timeoutMs) {
         Value value = request.value();
         FastJson json = new FastJson(
-                ENVELOPE + request.key().length() + ValueJson.room(value) + (attempt.isEmpty() ? 0 : ATTEMPT_BYTES));
+                ENVELOPE + request.key().length() + ValueJson.room(value) + (attempt.isEmpty() ? 0 : ID_BYTES));
         json.put(OP);
         json.putText(request.operation().wireName());
         json.put(KEY);

@@ -18,6 +18,7 @@ import io.kvorum.version.Value;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@code HttpRequests} and
@@ -90,15 +91,9 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
      */
     public static KvRequest list(ListOptions list) {
         Keys.checkAny(list.prefix());
-        if (list.after() != null) {
-            Keys.checkAny(list.after());
-        }
-        if (list.from() != null) {
-            Keys.checkAny(list.from());
-        }
-        if (list.delimiter() != null) {
-            Keys.checkAny(list.delimiter());
-        }
+        Stream.of(list.after(), list.from(), list.delimiter())
+                .filter(Objects::nonNull)
+                .forEach(Keys::checkAny);
         RequestOptions options = RequestOptions.NONE
                 .with(RequestFields.PREFIX, list.prefix())
                 .with(RequestFields.DELIMITER, list.delimiter())

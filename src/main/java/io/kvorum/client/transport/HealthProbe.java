@@ -49,12 +49,8 @@ final class HealthProbe {
 
     /** Fails when no connection comes, or no response, within so many milliseconds each. */
     Future<Report> send(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
-        RequestOptions question = new RequestOptions()
-                .setHost(endpoint.host())
-                .setPort(endpoint.port())
-                .setSsl(endpoint.ssl())
-                .setURI(endpoint.prefix() + PATH)
-                .setConnectTimeout(millis);
+        RequestOptions question =
+                endpoint.newRequest().setURI(endpoint.prefix() + PATH).setConnectTimeout(millis);
         // Inside of compose, because a client that was closed throws.
         return Future.succeededFuture()
                 .compose(now -> connect.apply(question))

@@ -89,7 +89,6 @@ public final class HttpTransport {
     private static final long TIME_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Pattern TIME = Pattern.compile("[0-9]{1,14}");
-    private static final String HEALTH = HealthProbe.PATH;
 
     private final Vertx vertx;
     private final KvClientOptions options;
@@ -364,13 +363,8 @@ public final class HttpTransport {
 
     /** A request with the client's token. */
     RequestOptions requestOptions(Endpoint endpoint, HttpMethod method, String uri, String requestId) {
-        RequestOptions request = new RequestOptions()
-                .setMethod(method)
-                .setHost(endpoint.host())
-                .setPort(endpoint.port())
-                .setSsl(endpoint.ssl())
-                .setURI(uri)
-                .putHeader(HttpCall.REQUEST_ID, requestId);
+        RequestOptions request =
+                endpoint.newRequest().setMethod(method).setURI(uri).putHeader(HttpCall.REQUEST_ID, requestId);
         String header = authorization.header();
         return header == null ? request : request.putHeader("Authorization", header);
     }
@@ -465,7 +459,7 @@ public final class HttpTransport {
     private Future<Void> admit(Endpoint endpoint, HttpClientRequest request, long millis) {
         request.headers().clear();
         return request.setMethod(HttpMethod.GET)
-                .setURI(endpoint.prefix() + HEALTH)
+                .setURI(endpoint.prefix() + HealthProbe.PATH)
                 .idleTimeout(millis)
                 .send()
                 .compose(HttpClientResponse::end)

@@ -112,10 +112,7 @@ public final class HttpWatch implements WatchTransport.Connection {
 
     /** @throws RejectedException when no UTF-8 can carry the key */
     private RequestOptions question() {
-        RequestOptions question = new RequestOptions()
-                .setHost(endpoint.host())
-                .setPort(endpoint.port())
-                .setSsl(endpoint.ssl())
+        RequestOptions question = endpoint.newRequest()
                 .setConnectTimeout(transport.options().timeout().toMillis())
                 // Who asks for an event stream by name is taken for a browser, and gets refusals as events.
                 .putHeader("Accept", "*/*");

@@ -36,8 +36,9 @@ public final class WatchAnswers {
     public static WatchEvent event(String name, JsonObject data, String id, Documents documents) {
         return switch (name) {
             case "put" -> put(Answers.entry(data, documents));
-            case "delete" -> new WatchEvent(WatchEvent.Type.DELETE, key(data), null, null, null);
-            case "expire" -> new WatchEvent(WatchEvent.Type.EXPIRE, key(data), null, checked(id), null);
+            case "delete" -> new WatchEvent(WatchEvent.Type.DELETE, Answers.required(data, "key"), null, null, null);
+            case "expire" ->
+                new WatchEvent(WatchEvent.Type.EXPIRE, Answers.required(data, "key"), null, checked(id), null);
             case "resync" -> new WatchEvent(WatchEvent.Type.RESYNC, null, null, checked(id), null);
             case "synced" -> new WatchEvent(WatchEvent.Type.SYNCED, null, null, checked(id), null);
             case "stale" -> stale(Answers.failure(data, FailureCode.UNAVAILABLE.status(), false, null));
@@ -85,10 +86,6 @@ public final class WatchAnswers {
         String requestId = failure.requestId().orElse(null);
         return Exceptions.rejected(
                 new Failure(failure.codeText(), failure.status(), failure.detail(), requestId, null));
-    }
-
-    private static String key(JsonObject data) {
-        return Answers.required(data, "key");
     }
 
     private static String checked(String id) {
