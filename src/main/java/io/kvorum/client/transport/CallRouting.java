@@ -92,17 +92,20 @@ final class CallRouting {
         untried.remove(endpoint);
     }
 
-    /** How many endpoints are left in this round. */
+    /** Returns how many endpoints are left in this round. */
     int untried() {
         return untried.size();
     }
 
-    /** The best endpoint that this round has not tried, else the best at which no attempt is open. */
+    /**
+     * Returns the best endpoint that this round has not tried or, if there is none, the best endpoint without an open
+     * attempt.
+     */
     Endpoint target() {
         return endpoints.inOrder(untried.isEmpty() ? idleEndpoints() : untried).get(0);
     }
 
-    /** Those without an open attempt; all if there are none. */
+    /** Returns the endpoints without an open attempt, or all endpoints if each has one. */
     private List<Endpoint> idleEndpoints() {
         List<Endpoint> idle = new ArrayList<>(preferred);
         pending.attempts.stream().filter(attempt -> attempt.open).forEach(attempt -> idle.remove(attempt.endpoint));
@@ -120,10 +123,10 @@ final class CallRouting {
     boolean isOverdue(CallAttempt attempt, Endpoint target) {
         long age = attempt.ageMillis() - attempt.uploadMillis;
         if (attempt.download == null) {
-            // The response may be queuing behind another.
+            // The response may be queued behind a large download.
             age = Math.min(age, NANOSECONDS.toMillis(HttpTransport.nanoTime() - transport.lineFullNanos()));
         }
-        // With one connection, a hedge would overtake the calls before it.
+        // With one connection, a hedge would overtake earlier calls.
         if (transport.options().connections() == 1) {
             return !untried.isEmpty() && age >= attempt.share;
         }
@@ -132,16 +135,19 @@ final class CallRouting {
         long unexplained = pending.attempts.stream()
                 .filter(each -> each.open && !endpoints.isInTrouble(each.endpoint))
                 .count();
-        // Asking an endpoint again helps only against a dead connection, or behind a load balancer.
+        // A second attempt at the same endpoint helps only against a dead connection, or behind a load balancer.
         patience *= untried.isEmpty() ? 3 : Math.max(1, unexplained);
         if (payload.canRace()) {
             return age >= Math.min(patience, attempt.share);
         }
-        // The hedge makes this attempt worthless, so it must have time to take much longer.
+        // A hedge supersedes this attempt, so it is sent only if it has time to take much longer.
         return age >= patience * 3 / 2 && 2 * pending.elapsedMillis() < pending.remainingMillis();
     }
 
-    /** Whether the budget allows an attempt at the target after this one. */
+    /**
+     * Charges the retry budget for an attempt at the target that follows {@code source}, and returns whether the
+     * attempt is allowed.
+     */
     boolean pay(CallAttempt source, Endpoint target, RetryReason retryReason) {
         boolean isFailover = endpoints.isBetter(target, source.endpoint);
         if (retryReason == RetryReason.UNSENT
@@ -158,7 +164,10 @@ final class CallRouting {
                 : transport.budget().tryRetry();
     }
 
-    /** Compares the attempt that got the call's result with the others. */
+    /**
+     * Updates the endpoints' health and latency by comparing the attempt that ended the call with the call's other
+     * attempts.
+     */
     void learnFrom(CallAttempt winner) {
         endpoints.answered(winner.endpoint, winner.sinceNanos);
         if (payload.policy() == Policy.ONCE) {
@@ -178,7 +187,7 @@ final class CallRouting {
             if ((wasRefused || wasOvertaken) && !other.endpoint.equals(winner.endpoint)) {
                 endpoints.avoid(other.endpoint, other.sinceNanos);
             } else if (isSample && other.retryReason == null) {
-                // A hedge that was no faster teaches the client to wait longer before the next.
+                // If a hedge was no faster, this sample makes the client wait longer before its next hedge.
                 other.stats.sample(payload.isWrite(), tookNanos);
             }
         }

@@ -5,9 +5,12 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 
-/** How the body of one response is arriving. A hedge would only take half of the line from a body that keeps coming. Used on one context. */
+/**
+ * The progress of one response body. A body that keeps arriving should not be hedged, because the hedge would only take
+ * half of its bandwidth. Confined to one context.
+ */
 final class Download {
-    /** Long enough for TCP to send a lost packet again twice. */
+    /** Long enough for TCP to retransmit a lost packet twice. */
     private static final long MAX_GAP_NANOS = MILLISECONDS.toNanos(1_000);
 
     /** Before this time, TCP's slow start hides the speed. */
@@ -21,7 +24,7 @@ final class Download {
     private long lastNanos;
     private long bytes;
 
-    /** @param length 0 if the response does not declare it */
+    /** Starts tracking a body of the given length, which is 0 if the response does not declare it. */
     Download(long length, long nowNanos) {
         this.length = length;
         this.begunNanos = nowNanos;
@@ -39,12 +42,12 @@ final class Download {
         lastNanos = nowNanos;
     }
 
-    /** Whether it has taken so long that other responses probably queue behind it. */
+    /** Whether the body is so large and slow that other responses are probably queued behind it. */
     boolean fillsLine() {
         return bytes >= LARGE_BYTES && lastNanos - begunNanos >= SLOW_NANOS;
     }
 
-    /** Whether it is moving, and fast enough to end within this time. */
+    /** Whether the body is still arriving, and fast enough to finish within the remaining time. */
     boolean isOnTime(long nowNanos, long remainingMillis) {
         long tookNanos = nowNanos - begunNanos;
         return nowNanos - lastNanos < MAX_GAP_NANOS

@@ -14,11 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Sends {@code GET /health/live}. Its response also tells the round trip, the cluster's time and whether the node is sick. Thread-safe. */
+/**
+ * The sender of {@code GET /health/live} probes. A response also gives the round-trip time, the cluster's time, and
+ * whether the node reports itself as sick. Thread-safe.
+ */
 final class HealthProbe {
     static final String PATH = "/health/live";
 
-    /** An older probe may be stuck on a dead connection. */
+    /** How long a probe in flight is shared. An older probe may be stuck on a dead connection. */
     private static final long SHARED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final HttpTransport transport;
@@ -30,7 +33,7 @@ final class HealthProbe {
         this.transport = transport;
     }
 
-    /** As {@link #send}, but concurrent callers share a probe. Each gets the result on its own context. */
+    /** Like {@link #send}, but concurrent callers share one probe. Each caller gets the result on its own context. */
     Future<Report> shared(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
         Pending fresh = new Pending(HttpTransport.nanoTime(), Promise.promise());
         Pending used = pending.merge(
@@ -47,11 +50,11 @@ final class HealthProbe {
         return own.future();
     }
 
-    /** Fails when no connection comes, or no response, within so many milliseconds each. */
+    /** Sends a probe. Fails if connecting, or then waiting for the response, takes longer than {@code millis}. */
     Future<Report> send(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
         RequestOptions question =
                 endpoint.newRequest().setURI(endpoint.prefix() + PATH).setConnectTimeout(millis);
-        // Inside of compose, because a client that was closed throws.
+        // The request is opened inside compose, because a closed client throws.
         return Future.succeededFuture()
                 .compose(now -> connect.apply(question))
                 .compose(request -> sendOn(request, endpoint, millis));
@@ -77,7 +80,7 @@ final class HealthProbe {
                 })
                 .onComplete(ended -> {
                     transport.vertx().cancelTimer(timer);
-                    // An endpoint that hangs up is not frozen either.
+                    // An endpoint that closes the connection is at least not frozen.
                     report.tryComplete(ended.succeeded() ? ended.result() : new Report(0, null));
                 });
         return report.future();

@@ -64,28 +64,42 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The connections of one client, shared by all its requests; each request is an {@link RetryingCall}. */
+/**
+ * The connections, endpoint health and retry budget of one client, shared by all its calls. Each call runs as a
+ * {@link RetryingCall}.
+ */
 public final class HttpTransport {
     private static final Clock CLOCK = new SystemClock();
 
-    /** A context comes back as a header, too, when it takes no more than half of what the node accepts of headers. */
+    /**
+     * A node also returns a key's context as a header, as long as the context takes at most half of the node's own
+     * header limit.
+     */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
     /**
-     * Nodes close connections that idled for a minute. Ours leave the pool well before, or a write could be sent into a
-     * connection that is just being closed and its outcome would be unknown for no good reason.
+     * Nodes close connections that have been idle for a minute. The client drops its own much earlier. Otherwise a
+     * write could be sent on a connection that is just being closed, and its outcome would be unknown for no good
+     * reason.
      */
     private static final int KEEP_ALIVE_SECONDS = 20;
 
-    /** What one read from a socket yields at most. Vert.x would cut it into eight pieces, and handle each by itself. */
+    /**
+     * The maximum size of one socket read. By default, Vert.x would cut such a read into eight chunks and handle each
+     * separately.
+     */
     private static final int CHUNK_BYTES = 64 * 1024;
 
-    /** Room for more of an answer than this is made only as it arrives. */
+    /**
+     * The maximum buffer that is allocated up front for a response. A larger response grows its buffer as it arrives.
+     */
     private static final int MAX_RESERVED_BYTES = 4 << 20;
 
-    /** Watches and long polls at one endpoint. Each holds a connection of its own. */
+    /** The maximum number of watches and long polls per endpoint. Each holds a connection of its own. */
     private static final int MAX_LONG_REQUESTS = 10_000;
 
-    /** A cluster that took no ids so long ago may have been upgraded. */
+    /**
+     * How often to ask again for the time of a cluster that accepts no write ids, because it may have been upgraded.
+     */
     private static final long TIME_RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Pattern TIME = Pattern.compile("[0-9]{1,14}");
@@ -113,28 +127,33 @@ public final class HttpTransport {
     private final Authorization authorization;
     private final RefusalDelay refusalDelay = new RefusalDelay(HttpTransport::nanoTime);
 
-    /** The single requests in each endpoint's pool, with a connection or waiting for one. */
+    /**
+     * The number of unbatched requests in each endpoint's pool, whether they have a connection or are waiting for one.
+     */
     private final Map<Endpoint, AtomicInteger> pooled = new ConcurrentHashMap<>();
 
     /** Null when all calls prefer the first endpoint. */
     private final KeyRouting routing;
 
-    /** Where all calls of keys run, so that they can meet in batches. It belongs to no verticle. Null without batching. */
+    /**
+     * The context on which all key operations run, so that they can share batches. It belongs to no verticle. Null
+     * without batching.
+     */
     private final Context batchContext;
 
-    /** Used on {@link #batchContext}. */
+    /** Confined to {@link #batchContext}. */
     private final Outboxes outboxes;
 
     private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
     private final Uploads uploads = new Uploads(HttpTransport::nanoTime);
-    /** When part of a response last arrived that {@linkplain Download#fillsLine fills the line}. */
+    /** When data last arrived for a response that {@linkplain Download#fillsLine saturates the network link}. */
     private volatile long lineFullNanos = nanoTime();
 
     private final ReadSizes readSizes = new ReadSizes();
-    /** For requests that run on the context of their caller. */
+    /** The timers of calls that run on their caller's context. */
     private final Scheduler timers = new ContextTimers();
 
-    /** Connections on which a node has taken the client's certificate. */
+    /** The connections on which a node has accepted the client's certificate. */
     private final Set<HttpConnection> admitted =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -142,7 +161,7 @@ public final class HttpTransport {
         this(vertx, options, Integer.MAX_VALUE);
     }
 
-    /** @param maxRounds how often a call may try each endpoint */
+    /** Creates a transport whose calls try each endpoint at most {@code maxRounds} times. */
     public HttpTransport(Vertx vertx, KvClientOptions options, int maxRounds) {
         this.maxRounds = maxRounds;
         this.vertx = vertx;
@@ -168,7 +187,8 @@ public final class HttpTransport {
         Scheduler ownTimers = new VertxScheduler(vertx, own, CLOCK);
         this.batchContext = options.batching() ? own : null;
         this.outboxes = batchContext == null ? null : new Outboxes(this, ownTimers);
-        // These probes use connections that no call waits for.
+        // Health checks use the pool for long requests, so that they never take a connection that a call is waiting
+        // for.
         this.healthChecks = new HealthChecks(
                 endpoints,
                 ownTimers,
@@ -177,7 +197,7 @@ public final class HttpTransport {
                         longConnector::request,
                         endpoint,
                         options.connectTimeout().toMillis()));
-        // Over one connection, calls take effect in order, and a retry would overtake the later ones.
+        // With one connection, calls take effect in order, and a retried write would break that order.
         this.writeIds = options.retryWrites() && options.connections() > 1
                 ? new WriteIds(HttpTransport::nanoTime, () -> new SecureRandom().nextLong())
                 : null;
@@ -187,31 +207,32 @@ public final class HttpTransport {
         return vertx.httpClientBuilder()
                 .with(settings)
                 .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(options.waitQueue()))
-                // The requests of a broken connection fail with the cause. Without a handler Vert.x also logs an error.
+                // The requests on a broken connection fail with the cause. Without a handler, Vert.x also logs an
+                // error.
                 .withConnectHandler(connection -> connection.exceptionHandler(toldElsewhere -> {}))
                 .build();
     }
 
     /**
-     * Sends a request and follows it to its answer or failure, always within its timeout.
+     * Sends a request, trying each endpoint once. The result always completes within the timeout.
      *
-     * @param timeout null for the client's default, and then the node's default deadline applies too
+     * @param timeout null for the client's default, in which case the node also applies its default deadline
      */
     public <T> Future<T> send(HttpCall<T> call, Duration timeout) {
         return send(new SinglePayload<>(call, Payload.Policy.ONCE), timeout, patience(timeout));
     }
 
     /**
-     * Sends a request and follows it to its answer or failure.
+     * Sends a payload, and retries it according to its policy.
      *
-     * @param timeout that the node is told; null for its own default
-     * @param patience that the client has
+     * @param timeout the timeout that the node is told; null for the node's default
+     * @param patience the timeout that the client enforces
      */
     public <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience) {
         return start(new RetryingCall<>(this, call, timers, timeout, patience, null, endpoints.inOrder()));
     }
 
-    /** Sends a read that a node may hold for so long, on top of its timeout. */
+    /** Sends a read that a node may hold for {@code waitMillis}, in addition to the timeout. */
     public <T> Future<T> longPoll(HttpCall<T> call, Duration timeout, long waitMillis) {
         Payload<T> read = new SinglePayload<>(call, Payload.Policy.ONCE);
         Duration patience = patience(timeout);
@@ -222,7 +243,10 @@ public final class HttpTransport {
         return timeout != null ? timeout : options.timeout();
     }
 
-    /** Sends a read or write of one key, which may share a batch with others. Its result comes on the caller's context. */
+    /**
+     * Sends a read or write of one key, which may share a batch with other calls. The result completes on the caller's
+     * context.
+     */
     public <T> Future<T> sendOfKey(KvRequest request, Function<HttpCall.Answer, T> reader) {
         boolean fitsBatch = batchContext != null
                 && BatchItems.fits(request)
@@ -254,7 +278,7 @@ public final class HttpTransport {
     }
 
     private List<Endpoint> byKey(KvRequest request) {
-        // With one connection, all calls of a key must share an endpoint to stay in order.
+        // With one connection, all calls for a key must use the same endpoint to stay in order.
         if (routing != null && options.connections() > 1 && request.needsRound()) {
             return endpoints.inOrder(routing.preferredForRound(request.key()));
         }
@@ -264,14 +288,18 @@ public final class HttpTransport {
         return routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
     }
 
-    /** Over one connection, calls take effect in the order in which they were made. A read must then stay behind the writes of its key. */
+    /**
+     * Orders the endpoints for a call that fits into a batch. With one connection, calls take effect in the order in
+     * which they were made, so a read must then stay behind the writes to its key instead of joining a
+     * {@linkplain ReadRuns run}.
+     */
     private List<Endpoint> inBatches(KvRequest request) {
         return routing != null && options.connections() > 1 && readRuns.takes(request) && outboxes.expectBatches()
                 ? endpoints.nearestFirst(routing.preferredInRun(request.key(), readRuns.next()))
                 : byKey(request);
     }
 
-    /** Sends a request to this endpoint and to no other. */
+    /** Sends a request to the given endpoint only, without failover. */
     <T> Future<T> ask(Endpoint endpoint, HttpCall<T> call) {
         Payload<T> once = new SinglePayload<>(call, Payload.Policy.ONCE);
         return start(new RetryingCall<>(this, once, timers, null, options.timeout(), null, List.of(endpoint)));
@@ -303,7 +331,7 @@ public final class HttpTransport {
         return lineFullNanos;
     }
 
-    /** Notes a part of a response's body. */
+    /** Records the arrival of a chunk of a response body. */
     void arrived(Endpoint endpoint, Download download, int bytes) {
         long now = nanoTime();
         download.arrived(bytes, now);
@@ -329,12 +357,15 @@ public final class HttpTransport {
         return closed;
     }
 
-    /** Whether a write should first ask the endpoint for the cluster's time. */
+    /** Whether a write should first probe the endpoint to learn the cluster's time, which write ids are based on. */
     boolean lacksTime(Endpoint endpoint) {
         return !writeIds.knowsTime() && !endpoints.stats(endpoint).wasHeardSince(nanoTime() - TIME_RECHECK_NANOS);
     }
 
-    /** Takes the head of a response about keys. A healthy node that tells no time takes no ids, as after a restore into an older release. */
+    /**
+     * Processes the headers of a response to a key operation. A healthy node that reports no time accepts no write ids,
+     * for example after a restore into an older release, so the client stops sending them.
+     */
     void heard(Endpoint endpoint, HttpClientResponse response, long sentNanos) {
         MultiMap headers = response.headers();
         heard(endpoint, headers, sentNanos);
@@ -348,7 +379,7 @@ public final class HttpTransport {
         }
     }
 
-    /** Takes what the headers of any response say about the node and the time. */
+    /** Records what the headers of any response say about the node's health and the cluster's time. */
     void heard(Endpoint endpoint, MultiMap headers, long sentNanos) {
         String time = writeIds == null ? null : headers.get(Attempt.TIME_HEADER);
         if (time != null && TIME.matcher(time).matches()) {
@@ -361,7 +392,7 @@ public final class HttpTransport {
         return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
-    /** A request with the client's token. */
+    /** Creates the options for a request, including the client's access token. */
     RequestOptions requestOptions(Endpoint endpoint, HttpMethod method, String uri, String requestId) {
         RequestOptions request =
                 endpoint.newRequest().setMethod(method).setURI(uri).putHeader(HttpCall.REQUEST_ID, requestId);
@@ -395,8 +426,9 @@ public final class HttpTransport {
     }
 
     /**
-     * Asks an endpoint for its health. The port of a frozen node takes connections and nothing answers: a write would be lost in
-     * it, with an unknown outcome. Any answer succeeds, for not every proxy lets the question pass.
+     * Probes an endpoint before a call is sent to it. A frozen node still accepts connections but never responds, so a
+     * write sent to it would have an unknown outcome. Any response counts as success, because not every proxy forwards
+     * the probe.
      */
     Future<Report> hear(Endpoint endpoint) {
         return probe.shared(
@@ -412,7 +444,7 @@ public final class HttpTransport {
                 options.connectTimeout().toMillis());
     }
 
-    /** Sends a request as {@link WebRequests#send} does, with this client's limit on answers. */
+    /** Sends a request as {@link WebRequests#send} does, with this client's limit on the size of responses. */
     Future<HttpResponse<Buffer>> byWebClient(
             Function<RequestOptions, Future<HttpClientRequest>> connect, RequestOptions request, Buffer body) {
         return WebRequests.send(http, connect, request, body, options.maxAnswerBytes());
@@ -426,13 +458,14 @@ public final class HttpTransport {
         return options;
     }
 
-    /** A request to one endpoint, once it has a connection. */
+    /** Opens a request to one endpoint. The result completes once the request has a connection. */
     Future<HttpClientRequest> request(Endpoint endpoint, RequestOptions question) {
-        // The response tells of failures too. Without this handler, Vert.x logs every abandoned attempt as an error.
+        // Failures also reach the response's future. Without this handler, Vert.x logs every abandoned attempt as an
+        // error.
         return request(connector, endpoint, question).map(request -> request.exceptionHandler(toldElsewhere -> {}));
     }
 
-    /** As {@link #request}, for a watch or a long poll. */
+    /** Like {@link #request}, but uses the pool for watches and long polls. */
     public Future<HttpClientRequest> longRequest(Endpoint endpoint, RequestOptions question) {
         return request(longConnector, endpoint, question).map(request -> {
             if (question.getServer() instanceof SocketAddress address) {
@@ -453,8 +486,9 @@ public final class HttpTransport {
     }
 
     /**
-     * Spends the first request of a connection on a harmless question. With TLS 1.3 a node judges the certificate when the client is
-     * sending already, and its alert may get lost as it hangs up. A write would be left with an unknown outcome.
+     * Uses the first request on a connection for a health probe, to learn whether the node accepts the client's
+     * certificate. With TLS 1.3 the node checks the certificate while the client is already sending, and its alert may
+     * be lost when it closes the connection. A write would then be left with an unknown outcome.
      */
     private Future<Void> admit(Endpoint endpoint, HttpClientRequest request, long millis) {
         request.headers().clear();
@@ -480,14 +514,17 @@ public final class HttpTransport {
         return authorization;
     }
 
-    /** Counts a request until it ends. */
+    /** Counts a request as being in the endpoint's pool until the request ends. */
     <T> Future<T> countPooled(Endpoint endpoint, Future<T> request) {
         AtomicInteger count = pooled.computeIfAbsent(endpoint, first -> new AtomicInteger());
         count.incrementAndGet();
         return request.andThen(ended -> count.decrementAndGet());
     }
 
-    /** The pool would say so too, but only to a request that was built, and with a stack trace. */
+    /**
+     * Whether the endpoint's wait queue is full. The pool would report that too, but only after the request was built,
+     * and at the cost of a stack trace.
+     */
     boolean isPoolFull(Endpoint endpoint) {
         AtomicInteger count = pooled.get(endpoint);
         return count != null && count.get() - options.connections() >= options.waitQueue();
@@ -508,7 +545,7 @@ public final class HttpTransport {
         return Future.join(http.close(), longHttp.close()).mapEmpty();
     }
 
-    /** Timers of Vert.x, which run on the context that sets them. */
+    /** A scheduler for Vert.x timers, which fire on the context that set them. */
     private final class ContextTimers implements Scheduler {
         @Override
         public void soon(Runnable task) {

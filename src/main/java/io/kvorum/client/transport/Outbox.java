@@ -19,37 +19,46 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The calls of keys that wait for one endpoint. It decides when they leave, and which of them share a batch. What an answer or a
- * failure means is left to each call's {@link RetryingCall}. Used on one context.
+ * The queue of key operations that wait for one endpoint. The outbox decides when calls are sent, and which of them
+ * share a batch. Each call's {@link RetryingCall} decides what a response or failure means. Confined to one context.
  *
  * <ol>
- *   <li>A call that finds no request under way leaves at once, as a request of its own.
- *   <li>While two calls or more are under way, further ones gather until these have ended, a batch is full, or 10 ms have passed.
- *       They wait longer only when all connections are in use. See also {@link Linger} and {@link #ENOUGH_READS}.
- *   <li>Calls leave in the order in which they came. A batch has each key once, because a node runs the items of one key one after
- *       the other, and each would wait for the disk. Equal reads share an item.
- *   <li>Batches go only to an endpoint that has shown that it answers items in any order. Else a slow item would hold up the rest.
+ *   <li>If no request is in flight, a call is sent at once, as a request of its own.
+ *   <li>While two or more calls are in flight, further calls are queued until those have ended, a batch is full, or 10
+ *       ms have passed. They wait longer only when all connections are in use. See also {@link Linger} and
+ *       {@link #ENOUGH_READS}.
+ *   <li>Calls are sent in the order in which they were made. A batch contains each key once, because a node runs the
+ *       items for one key in sequence, and each would wait for the disk. Identical reads share an item.
+ *   <li>Batches go only to an endpoint that has shown that it returns results in any order. Otherwise a slow item would
+ *       delay the rest.
  * </ol>
  */
 final class Outbox {
     static final int MAX_CALLS = 64;
 
     /**
-     * So many calls leave at once when the last is a read, unless more are under way. The client then works on one half of its calls
-     * while the node works on the other. Writes gain more from sharing an fsync.
+     * This many queued calls are sent at once if the last one is a read, unless more calls than that are in flight. The
+     * client then works on one half of its calls while the node works on the other half. Writes gain more from sharing
+     * an fsync.
      */
     static final int ENOUGH_READS = MAX_CALLS / 2;
 
-    /** Far below what nodes and proxies take by default. */
+    /** The maximum size of a batch, far below the default limits of nodes and proxies. */
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** With so many calls under way, further ones gather. A request costs as much as some dozen of its calls. */
+    /**
+     * With this many calls in flight, further calls are queued for a batch. A request costs as much as about a dozen of
+     * its calls.
+     */
     static final int BUSY = 2;
 
-    /** After this time the requests under way count as slow, and nobody waits for them any more. */
+    /** After this time the requests in flight count as slow, and queued calls stop waiting for them. */
     private static final long LINGER_MILLIS = 10;
 
-    /** How long an endpoint that takes no batches is not asked again. It may be upgraded meanwhile. */
+    /**
+     * How long to wait before probing an endpoint again that does not support batches. It may have been upgraded by
+     * then.
+     */
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final HttpTransport transport;
@@ -58,49 +67,49 @@ final class Outbox {
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
 
-    /** Requests, of one call or many. */
+    /** The requests in flight, each with its calls. */
     private final Set<List<Call>> underWay = Collections.newSetFromMap(new IdentityHashMap<>());
-    /** Those of them that do not count as slow. */
+    /** The requests in flight that do not count as slow yet. */
     private final Set<List<Call>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private int awaitedCalls;
 
     private boolean flushesSoon;
-    /** Null while no call lingers. */
+    /** Null unless queued calls are waiting for the requests in flight. */
     private Scheduler.Cancellable lingerTimer;
 
     private boolean takesBatches;
     private long nextProbeNanos = HttpTransport.nanoTime();
 
-    /** One attempt of one call. It ignores what it is told once it is no longer wanted. */
+    /** One attempt of one call, as the outbox sees it. The attempt ignores all events once it is no longer wanted. */
     interface Call {
         KvRequest request();
 
         /** See {@link BatchItems#fits}. */
         boolean fitsBatch();
 
-        /** False once the call has ended or gone on to another endpoint. It must not be sent then. */
+        /** False once the call has ended or moved to another endpoint. The attempt must not be sent after that. */
         boolean isWanted();
 
-        /** How much longer it waits for a connection. */
+        /** Returns how much longer the attempt may wait for a connection. */
         long patienceMillis();
 
-        /** Sends it as a request of its own. The result completes when that request has ended. */
+        /** Sends the attempt as a request of its own. The result completes when that request has ended. */
         Future<?> sendAlone();
 
         /**
-         * It leaves in a batch, and may be applied from now on.
+         * Tells the attempt that it is being sent in a batch, and may be applied from now on.
          *
-         * @param batchBytes about how large the batch is
-         * @param abandon to be run if it stops waiting for its answer
-         * @return its item in the batch
+         * @param batchBytes the approximate size of the batch
+         * @param abandon must be run if the attempt stops waiting for its result
+         * @return the attempt's item in the batch
          */
         byte[] send(String requestId, int batchBytes, Runnable abandon);
 
-        /** It was not taken, because too many calls wait already. */
+        /** Tells the attempt that it was not queued, because too many calls are already waiting. */
         void queueFull();
 
-        /** Its batch was refused before any item began, so it waits again. */
+        /** Tells the attempt that it is queued again, because its batch was rejected before any item was run. */
         void returned();
 
         void answered(HttpCall.Answer answer);
@@ -132,12 +141,12 @@ final class Outbox {
         }
     }
 
-    /** Those that wait or are under way, without the slow ones. */
+    /** Returns the number of calls that are queued or in flight, not counting slow requests. */
     int calls() {
         return waiting.size() + awaitedCalls;
     }
 
-    /** Whether so many calls are under way that further ones gather. */
+    /** Whether so many calls are in flight that further calls are queued for a batch. */
     boolean isBusy() {
         return awaitedCalls >= BUSY;
     }
@@ -163,7 +172,10 @@ final class Outbox {
         }
     }
 
-    /** The call that has waited longest; null when none waits. */
+    /**
+     * Returns the call that has waited longest, or null if none is waiting. Drops calls at the head that are no longer
+     * wanted.
+     */
     private Call first() {
         while (!waiting.isEmpty() && !waiting.peek().isWanted()) {
             waiting.remove();
@@ -171,7 +183,7 @@ final class Outbox {
         return waiting.peek();
     }
 
-    /** Lets the calls come along that are on their way to this context already. */
+    /** Flushes in a later task, so that calls that are already on their way to this context can join the batch. */
     private void flushSoon() {
         if (!flushesSoon) {
             flushesSoon = true;
@@ -182,7 +194,7 @@ final class Outbox {
         }
     }
 
-    /** Sends what may leave now. */
+    /** Sends the calls that need not wait any longer. */
     void flush() {
         if (first() == null) {
             return;
@@ -191,11 +203,11 @@ final class Outbox {
             linger();
             return;
         }
-        // Of calls that cannot share a batch, none has to wait for the one before.
+        // All of these calls are due, so that those that cannot share a batch do not wait for each other.
         sendDue(waiting.size() < MAX_CALLS ? waiting.size() : 0);
     }
 
-    /** Sends so many calls, if there are connections for them, and any others that may leave. */
+    /** Sends the given number of calls, as far as connections are free, and any further calls that need not wait. */
     private void sendDue(int calls) {
         if (lingerTimer != null) {
             lingerTimer.cancel();
@@ -210,7 +222,7 @@ final class Outbox {
         }
     }
 
-    /** Yields how many calls have left. */
+    /** Sends one request, and returns the number of calls in it. */
     private int sendNext() {
         boolean hasCompany = waiting.size() > 1 || underWay.size() >= BUSY;
         boolean probes = !takesBatches && hasCompany && HttpTransport.nanoTime() - nextProbeNanos >= 0;
@@ -237,7 +249,7 @@ final class Outbox {
         }
     }
 
-    /** The calls of the next request: at least one. */
+    /** Removes the calls for the next request from the queue, and returns at least one. */
     private List<Call> takeNext() {
         List<Call> calls = new ArrayList<>();
         calls.add(waiting.remove());
@@ -276,7 +288,7 @@ final class Outbox {
         });
     }
 
-    /** Calls leave alone meanwhile, on the other connections. */
+    /** Checks whether the endpoint supports batches. Meanwhile, calls are sent one by one on the other connections. */
     private Future<?> probe() {
         nextProbeNanos = HttpTransport.nanoTime() + PROBE_NANOS;
         return transport.ask(endpoint, SharedBatch.probe()).onSuccess(inAnyOrder -> takesBatches = inAnyOrder);

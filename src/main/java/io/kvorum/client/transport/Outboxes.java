@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The outboxes of one client. They share one {@link Linger}, because a caller's next call may be for another endpoint. Used on one context. */
+/**
+ * The {@link Outbox}es of one client. They share one {@link Linger}, because a caller's next call may go to another
+ * endpoint. Confined to one context.
+ */
 public final class Outboxes {
     private final HttpTransport transport;
     private final Scheduler scheduler;
@@ -43,7 +46,7 @@ public final class Outboxes {
         linger.callCame();
     }
 
-    /** Whether so many calls are waiting, under way or expected that one more is likely to share a batch. */
+    /** Whether so many calls are queued, in flight or expected that one more is likely to share a batch. */
     boolean expectBatches() {
         if (linger.isOn()) {
             return true;

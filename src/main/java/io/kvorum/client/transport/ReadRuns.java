@@ -10,13 +10,18 @@ import io.kvorum.request.Operation;
 import io.kvorum.request.RequestOptions;
 
 /**
- * Keeps concurrent reads in one batch. Routed by key they would make a batch for each node, and each of these its own calls to the other
- * replicas, which doubles the nodes' work. So a run of reads prefers one replica, and the next run another. Any replica gives the same
- * guarantees while quorums overlap. Where they do not, only the key's own endpoint shows a client its last write.
- * Only {@link #next} is confined to one context.
+ * Routing that keeps concurrent reads in one batch. Routed by key, the reads would form a batch for each node, and each
+ * batch would make its own calls to the other replicas, which doubles the nodes' work. So a run of consecutive reads
+ * prefers one replica, and the next run another.
+ *
+ * <p>Any replica gives the same guarantees as long as quorums overlap. If they do not, only the key's usual endpoint
+ * shows a client its own last write. {@link #next} is confined to one context, and the other methods are thread-safe.
  */
 final class ReadRuns {
-    /** Long enough that few batches are split, and short enough that thousands of calls at once keep all nodes busy. */
+    /**
+     * The length of a run: long enough that few batches are split, and short enough that thousands of concurrent calls
+     * keep all nodes busy.
+     */
     static final int READS = 16 * Outbox.MAX_CALLS;
 
     private static final RequestOptions LINEARIZABLE =
@@ -25,12 +30,17 @@ final class ReadRuns {
     private long reads;
     private volatile boolean quorumsOverlap = true;
 
-    /** @param firstRun differs between clients, so that they do not all begin at one node */
+    /**
+     * Starts counting at the given run, which differs between clients so that they do not all begin at the same node.
+     */
     ReadRuns(int firstRun) {
         this.reads = (long) firstRun * READS;
     }
 
-    /** Whether any replica will do. A read with its own R may miss a write although the answers of both call their quorums strict. */
+    /**
+     * Whether any replica may serve this request. A read with its own R may miss a write even though both responses
+     * report strict quorums.
+     */
     boolean takes(KvRequest request) {
         return request.operation() == Operation.GET
                 && (request.options().isEmpty()
@@ -38,12 +48,15 @@ final class ReadRuns {
                         : request.options().equals(LINEARIZABLE));
     }
 
-    /** Counts a read, and yields the number of its run. */
+    /** Counts a read, and returns the number of its run. */
     int next() {
         return (int) Math.floorDiv(reads++, READS);
     }
 
-    /** To be told the result of each call before its caller is. One quorum that is not strict ends the runs for good. */
+    /**
+     * Must be given the result of each call before the caller gets it. A single quorum that is not strict disables runs
+     * permanently.
+     */
     void saw(Object result) {
         Replicas replicas = null;
         if (result instanceof GetResult read) {

@@ -5,9 +5,9 @@ import io.kvorum.client.SiblingView;
 import io.kvorum.request.DetachedForm;
 
 /**
- * Guesses from recent reads whether the next will find a large value. Such a read should travel alone: it then gets the {@link
- * DetachedForm}, which saves more than a batch does. A few large values among small ones change nothing. One context tells it of
- * results, and any thread may ask.
+ * A prediction, based on recent reads, of whether the next read will return a large value. Such a read should be sent
+ * alone, because it then gets the {@link DetachedForm}, which saves more than a batch does. A few large values among
+ * small ones do not change the prediction. Results are recorded on one context, and any thread may read the prediction.
  */
 final class ReadSizes {
     /** From about this size on, a value in JSON costs more than a request of its own. */
@@ -22,7 +22,7 @@ final class ReadSizes {
         return score >= HIGHEST_SCORE / 2;
     }
 
-    /** To be told the result of each call. */
+    /** Records the result of a call. */
     void saw(Object result) {
         if (result instanceof GetResult read) {
             int before = score;

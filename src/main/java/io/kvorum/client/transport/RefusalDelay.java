@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Paces the refusals of calls that found the wait queues full, as a leaky bucket does. Callers that retry at once would otherwise spin on
- * the event loop, and leave it no time for the calls that were accepted. Callable from any thread.
+ * A leaky bucket that delays the failure of calls that found the wait queues full. Callers that retry at once would
+ * otherwise spin on the event loop, and leave it no time for the calls that were accepted. Thread-safe.
  */
 final class RefusalDelay {
     private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -19,7 +19,7 @@ final class RefusalDelay {
         this.lastDueNanos = nanoTime.getAsLong();
     }
 
-    /** How long the next refusal is held back. */
+    /** Returns how long to delay the next failure. */
     synchronized long nextMillis() {
         long now = nanoTime.getAsLong();
         long delay = Math.min(LONGEST_NANOS, Math.max(0, lastDueNanos - now) + SPACING_NANOS);

@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One {@code POST /kv} that carries calls which know nothing of each other. Each gets its result as soon as that arrives, in the form of
- * the answer to a single request. Used on one context.
+ * One {@code POST /kv} request that carries independent calls. Each call gets its result as soon as that arrives, in
+ * the form of a response to a single request. Confined to one context.
  *
- * <p>Calls of the same key are {@linkplain #canShareItem equal reads}, and share one item. All of them began before it was sent, so its
- * result is as fresh as their own would be.
+ * <p>Calls for the same key are {@linkplain #canShareItem identical reads}, and share one item. All of them began
+ * before the item was sent, so its result is as fresh as their own would be.
  */
 final class SharedBatch {
     private static final String PATH = "/kv";
@@ -47,13 +47,19 @@ final class SharedBatch {
     private int results;
     private End end = End.DONE;
 
-    /** What a batch has shown of its endpoint. */
+    /** How a batch ended, which shows whether its endpoint supports batches. */
     enum End {
-        /** Each call has been told its answer or failure. */
+        /** Each call has received its response or failure. */
         DONE,
-        /** The same, but an older node answered, in the order of the items. */
+        /**
+         * Each call has received its response or failure, but from an older node, which returns results in the order of
+         * the items.
+         */
         IN_ORDER,
-        /** The batch as such was refused, and no item began. No call has been told, and each may still pass alone. */
+        /**
+         * The batch as a whole was rejected, and no item was run. No call has been told, and each may still succeed
+         * when sent alone.
+         */
         REFUSED
     }
 
@@ -67,7 +73,10 @@ final class SharedBatch {
         return later.operation() == Operation.GET && later.equals(earlier);
     }
 
-    /** Asks whether an endpoint answers items in any order. The one item is empty, so that every node refuses it and does nothing. */
+    /**
+     * Creates a request that checks whether an endpoint returns results in any order. Its only item is empty, so that
+     * every node rejects the item and changes nothing.
+     */
     static HttpCall<Boolean> probe() {
         return new HttpCall<>(HttpMethod.POST, PATH, Map.of(), HEADERS, Buffer.buffer("[{}]"), false, answer -> {
             List<Integer> numbers = new ArrayList<>();
@@ -77,7 +86,7 @@ final class SharedBatch {
         });
     }
 
-    /** The result completes when the request has ended, and never fails. */
+    /** Sends the batch. The result completes when the request has ended, and never fails. */
     Future<End> send() {
         long patience = 0;
         for (Outbox.Call call : calls) {
@@ -87,7 +96,7 @@ final class SharedBatch {
                 .requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
                 .setConnectTimeout(patience);
         HEADERS.forEach(options::putHeader);
-        // Inside of compose, because a client that was closed throws.
+        // The request is opened inside compose, because a closed client throws.
         return Future.succeededFuture()
                 .compose(now -> transport.request(endpoint, options))
                 .onFailure(unsent -> calls.forEach(call -> call.failed(unsent)))
@@ -140,14 +149,14 @@ final class SharedBatch {
                                 .mapEmpty());
     }
 
-    /** Yields the item of the latest of these calls, which has the most time left. */
+    /** Adds one item for these calls. Returns the JSON of the last call, which has the most time left. */
     private byte[] addItem(List<Outbox.Call> sharers, int batchBytes, HttpClientRequest request) {
         items.add(sharers);
         awaited += sharers.size();
         byte[] item = null;
         for (Outbox.Call call : sharers) {
             item = call.send(requestId, batchBytes, () -> {
-                // The connection is given up with the last call that waits on it.
+                // The request is aborted when the last call stops waiting for it.
                 if (sharers.remove(call) && --awaited == 0) {
                     request.reset();
                 }
@@ -156,7 +165,7 @@ final class SharedBatch {
         return item;
     }
 
-    /** The calls of the item at this place, which are awaited no longer. */
+    /** Removes and returns the calls that wait for the item at this index. */
     private List<Outbox.Call> take(int place) {
         if (place >= items.size()) {
             return List.of();
@@ -185,8 +194,8 @@ final class SharedBatch {
         results++;
         int status = result.isOk() ? 200 : status(result.body());
         if (result.item() == 0) {
-            // A load balancer may lead to nodes of several releases. What has neither a number nor a status is nobody's
-            // result.
+            // A load balancer may route to nodes of several releases. An object with neither an item number nor a
+            // status is not the result of any call.
             if (status == 0) {
                 return;
             }
@@ -203,7 +212,7 @@ final class SharedBatch {
         }
     }
 
-    /** 0 when the result has none. */
+    /** Returns the status in a result, or 0 if it has none. */
     private static int status(Buffer bodyOrNull) {
         try {
             return bodyOrNull == null
@@ -214,7 +223,10 @@ final class SharedBatch {
         }
     }
 
-    /** A failed login or a server error would have met each call alone as well. Any other refusal may be one of batches only. */
+    /**
+     * Handles a response that applies to the whole batch. Each call would also have met a failed login or a server
+     * error if sent alone. Any other rejection may apply only to batches.
+     */
     private void answeredAsWhole(HttpCall.Answer answer) {
         int status = answer.status();
         boolean ofLogin =

@@ -70,7 +70,7 @@ record SingleRequest(
         });
     }
 
-    /** Adds the fields of an attempt to the query. They need no encoding. */
+    /** Adds the fields of an attempt to the query string. They need no URL encoding. */
     private static HttpClientRequest withFields(HttpClientRequest request, io.kvorum.request.RequestOptions fields) {
         if (fields.isEmpty()) {
             return request;

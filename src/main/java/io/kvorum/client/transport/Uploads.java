@@ -7,11 +7,12 @@ import io.vertx.core.http.HttpClientResponse;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates how long a request may take to reach its node. The client cannot watch that, because buffers and proxies take a body long
- * before the node has it. So the line counts as slow until large requests have shown otherwise. All endpoints share it. Thread-safe.
+ * An estimate of how long a request may take to reach its node. The client cannot observe that, because buffers and
+ * proxies accept a body long before the node has it. So the network link counts as slow until large requests have shown
+ * otherwise. All endpoints share one estimate. Thread-safe.
  */
 final class Uploads {
-    /** Smaller requests are cheap to send again, and say nothing about the line. */
+    /** Smaller requests are cheap to send again, and say nothing about the bandwidth. */
     static final int MIN_BYTES = 4096;
 
     /** 128 kbit/s. */
@@ -20,7 +21,10 @@ final class Uploads {
     /** How many times slower than measured an upload may be. */
     private static final int TOLERANCE = 4;
 
-    /** Traffic shapers let short bursts pass, so a measurement speaks only for requests of up to so many times its size. */
+    /**
+     * Traffic shapers let short bursts pass, so a measurement is valid only for requests of up to this multiple of its
+     * size.
+     */
     private static final int MAX_EXTRAPOLATION = 4;
 
     private final LongSupplier nanoTime;
@@ -32,7 +36,7 @@ final class Uploads {
         this.nanoTime = nanoTime;
     }
 
-    /** How long a request of this size may take if it leaves now, beside those that are under way. */
+    /** Returns how long a request of this size may take if it is sent now, in addition to the uploads in progress. */
     long allowanceMillis(long bytes) {
         long own = bytes < MIN_BYTES ? 0 : bytes;
         if (own + bytesUnderWay == 0) {
@@ -45,7 +49,7 @@ final class Uploads {
         }
     }
 
-    /** Follows a request that has just left, until its response begins. */
+    /** Tracks a request that has just been sent, until its response begins. */
     Future<HttpClientResponse> follow(int bytes, Future<HttpClientResponse> response) {
         if (bytes < MIN_BYTES) {
             return response;
@@ -60,7 +64,7 @@ final class Uploads {
         return new Upload(bytes, bytesUnderWay);
     }
 
-    /** One request on its way. */
+    /** One upload in progress. */
     final class Upload {
         private final long sentNanos = nanoTime.getAsLong();
         private final int bytes;
@@ -71,10 +75,15 @@ final class Uploads {
             this.withThoseBefore = withThoseBefore;
         }
 
-        /** @param status 0 if no response came, which says more about the node than about the line */
+        /**
+         * Ends the upload and updates the estimate.
+         *
+         * @param status the HTTP status, or 0 if there was no response, which says more about the node than about the
+         *     network
+         */
         void end(int status) {
             long tookMillis = Math.max(1, NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos));
-            // A node that pauses looks like a line that is far slower than any real one.
+            // The lower bound is needed because a paused node looks like a network far slower than any real one.
             double rate = Math.max(UNMEASURED_BYTES_PER_MILLI, (double) withThoseBefore / tookMillis / TOLERANCE);
             synchronized (Uploads.this) {
                 bytesUnderWay -= bytes;
@@ -82,7 +91,7 @@ final class Uploads {
                     bytesPerMilli = largestMeasured == 0 ? rate : Math.min(rate, 2 * bytesPerMilli);
                     largestMeasured = Math.max(largestMeasured, bytes);
                 } else if (status != 0) {
-                    // A refusal can come before the body was read, so it never shows that the line is fast.
+                    // A rejection can arrive before the body was read, so it never proves that the network is fast.
                     bytesPerMilli = Math.min(rate, bytesPerMilli);
                 }
             }
