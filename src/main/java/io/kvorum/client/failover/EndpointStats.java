@@ -5,9 +5,12 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-/** What a client has measured of one endpoint. Callable from any thread; a race loses at most one sample. */
+/**
+ * The latencies and recent events that a client has observed at one endpoint. Any thread may call it; a race loses at
+ * most one sample.
+ */
 public final class EndpointStats {
-    /** Nodes need about this long to route around a silent peer. */
+    /** Nodes need about this long to route around an unresponsive peer. */
     public static final long MIN_PATIENCE_MILLIS = 200;
 
     /** How many times its usual duration a call may take before it is overdue. */
@@ -34,13 +37,13 @@ public final class EndpointStats {
         refusedNanos = longAgo;
     }
 
-    /** Notes a response of any kind, and whether the node called itself sick in it. */
+    /** Records a response of any kind, and whether the node reported itself as sick in it. */
     public void heard(long nowNanos, boolean sick) {
         heardNanos = nowNanos;
         saysSick = sick;
     }
 
-    /** Notes that more of a response has arrived. */
+    /** Records that more of a response has arrived. */
     public void heard(long nowNanos) {
         heardNanos = nowNanos;
     }
@@ -53,12 +56,15 @@ public final class EndpointStats {
         return heardNanos - nanos > 0;
     }
 
-    /** Notes a call that the endpoint has served before it was overdue. */
+    /** Records a call that the endpoint served before it was overdue. */
     public void servedPromptly(long nowNanos) {
         promptNanos = nowNanos;
     }
 
-    /** Adds a duration to the average. It is capped, so that one stall does not make long waits usual. */
+    /**
+     * Adds a call's duration to the moving average. The sample is capped, so that one stall does not make long waits
+     * seem normal.
+     */
     public void sample(boolean write, long tookNanos) {
         long usual = write ? writeNanos : readNanos;
         long next = usual + (Math.min(tookNanos, MILLISECONDS.toNanos(2 * patienceMillis(write))) - usual) / SMOOTHING;
@@ -69,12 +75,12 @@ public final class EndpointStats {
         }
     }
 
-    /** Notes a call that the endpoint has failed or refused. */
+    /** Records a call that the endpoint failed or refused. */
     public void refused(long nowNanos) {
         refusedNanos = nowNanos;
     }
 
-    /** Whether the endpoint has served a call promptly since then, and has refused none lately. */
+    /** Whether the endpoint has served a call promptly since the given time, and has refused none lately. */
     public boolean hasCopedSince(long nanos, long nowNanos) {
         return promptNanos - nanos > 0 && !hasRefusedLately(nowNanos);
     }
@@ -83,28 +89,34 @@ public final class EndpointStats {
         return nowNanos - refusedNanos < REFUSAL_MEMORY_NANOS;
     }
 
-    /** How long a plain write may take to get its timestamp. Before any write has been measured, the probe for the time tells that. */
+    /**
+     * Returns how long a plain write may take to get its timestamp from a node. Until a write has been measured, this
+     * is based on the probe that fetched the cluster's time.
+     */
     public long windowMillis() {
         return Math.max(patienceMillis(true), 2 * (writeNanos == 0 ? lastProbeMillis : roundTripMillis));
     }
 
-    /** After how long a call is overdue by this endpoint's standard. */
+    /** Returns the time after which a call is overdue, based on this endpoint's usual latency. */
     public long patienceMillis(boolean write) {
         return Math.max(MIN_PATIENCE_MILLIS, TOLERANCE * NANOSECONDS.toMillis(write ? writeNanos : readNanos));
     }
 
-    /** Notes how long a health probe took. */
+    /** Records how long a health probe took. */
     public void probed(long tookMillis) {
         roundTripMillis = Math.min(lastProbeMillis, tookMillis);
         lastProbeMillis = tookMillis;
     }
 
-    /** The shorter of the last two probes, so that a pause is not taken for distance; -1 before there are two. */
+    /**
+     * Returns the shorter of the last two probes, so that a pause is not mistaken for distance; -1 before there are
+     * two.
+     */
     public long roundTripMillis() {
         return roundTripMillis;
     }
 
-    /** After how long a health probe is overdue. */
+    /** Returns the time after which a health probe is overdue. */
     public long probePatienceMillis() {
         return Math.max(MIN_PATIENCE_MILLIS / 2, TOLERANCE * roundTripMillis);
     }

@@ -13,9 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The client's one judgement of its endpoints, for calls, batches and watches alike. Healthy ones come first, in the caller's order; then
- * those that are much slower; then the sick; then the silent, the longest rested first. None is ever left out, so that a client whose
- * nodes all failed once still asks. One that has rested comes forward when it has passed a probe. Callable from any thread.
+ * The client's view of the health of its endpoints, shared by calls, batches and watches. Healthy endpoints are tried
+ * first, in the caller's order. Then come those that are much slower, then the sick ones, and last the unresponsive
+ * ones, ordered by the backoff that they have left.
+ *
+ * <p>No endpoint is ever left out, so that a client keeps trying even after all its nodes have failed. An endpoint
+ * whose backoff has ended is restored once it passes a probe. Thread-safe.
  */
 public final class Endpoints {
     private static final long MAX_BACKOFF_MILLIS = 30_000;
@@ -24,7 +27,7 @@ public final class Endpoints {
     /** An endpoint that fails this soon after it was restored continues its backoff. */
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Smaller differences between round trips are noise. */
+    /** Smaller differences between round-trip times are noise. */
     private static final long FARTHER_MILLIS = 10;
 
     private static final long MUCH_SLOWER_MILLIS = 50;
@@ -32,10 +35,13 @@ public final class Endpoints {
     private final List<Endpoint> configured;
     private final long backoffMillis;
     private final LongSupplier nanoTime;
-    /** Replaced as a whole under the lock, so that a reader without it sees one moment: endpoints seldom fail. */
+    /**
+     * The unhealthy endpoints. Endpoints seldom fail, so the map is replaced as a whole under the lock, and readers get
+     * a consistent snapshot without locking.
+     */
     private volatile Map<Endpoint, Trouble> troubled = Map.of();
 
-    /** The last trouble of restored endpoints, until the end of their probation. Guarded by this. */
+    /** The last failure record of each restored endpoint, valid until the end of its probation. Guarded by this. */
     private final Map<Endpoint, Trouble> restored = new HashMap<>();
 
     private final Map<Endpoint, EndpointStats> stats = new HashMap<>();
@@ -43,12 +49,12 @@ public final class Endpoints {
     private volatile Set<Endpoint> muchSlower = Set.of();
 
     /**
-     * What is held against an endpoint.
+     * The failure record of an unhealthy endpoint.
      *
-     * @param failures in a row
-     * @param countedNanos when the last of them was counted
-     * @param untilNanos when it has rested
-     * @param silent whether it gave no response
+     * @param failures the number of consecutive failures
+     * @param countedNanos when the last failure was counted
+     * @param untilNanos when the backoff ends
+     * @param silent whether the endpoint was unresponsive, rather than sick
      */
     private record Trouble(int failures, long countedNanos, long untilNanos, boolean silent) {}
 
@@ -66,7 +72,7 @@ public final class Endpoints {
         return stats.get(endpoint);
     }
 
-    /** Notes the round trip of a probe. */
+    /** Records the round-trip time of a probe, and works out again which endpoints are distant. */
     public synchronized void probed(Endpoint endpoint, long tookMillis) {
         stats(endpoint).probed(tookMillis);
         long nearest = configured.stream()
@@ -85,17 +91,17 @@ public final class Endpoints {
         return found;
     }
 
-    /** Whether a call of this duration is a reason to measure the distances. */
+    /** Whether a call of this duration is a reason to measure the round-trip times of all endpoints. */
     public boolean mayDistanceMatter(long tookMillis) {
         return tookMillis > FARTHER_MILLIS || !farther.isEmpty();
     }
 
-    /** As {@link #inOrder(List)}, for a read that any node serves equally well. */
+    /** Like {@link #inOrder(List)}, but also prefers nearby endpoints. For reads that any node serves equally well. */
     public List<Endpoint> nearestFirst(List<Endpoint> preferred) {
         return inOrder(preferred, farther);
     }
 
-    /** All endpoints, the most promising first. */
+    /** Returns all endpoints, best first. */
     public List<Endpoint> inOrder() {
         return inOrder(configured);
     }
@@ -103,14 +109,14 @@ public final class Endpoints {
     /**
      * Returns the endpoints in the order in which a call should try them.
      *
-     * @param preferred all endpoints, in the order for those that work
+     * @param preferred all endpoints, in the order to use if they are healthy
      */
     public List<Endpoint> inOrder(List<Endpoint> preferred) {
         return inOrder(preferred, muchSlower);
     }
 
     private List<Endpoint> inOrder(List<Endpoint> preferred, Set<Endpoint> distant) {
-        // Looked at once: others change it meanwhile, and a sort whose order changes under it may fail.
+        // Read only once, because other threads replace the map, and a sort may throw if its order changes midway.
         Map<Endpoint, Trouble> asOfNow = troubled;
         if (asOfNow.isEmpty() && distant.isEmpty()) {
             return preferred;
@@ -120,7 +126,7 @@ public final class Endpoints {
         order.sort(Comparator.comparingLong(endpoint -> {
             Trouble trouble = asOfNow.get(endpoint);
             if (trouble != null) {
-                // When all nodes are sick, each key should still keep its endpoint.
+                // Sick endpoints rank equally, so that each key keeps its endpoint when all nodes are sick.
                 return trouble.silent ? restNanos(trouble, now) : -1;
             }
             return distant.contains(endpoint) ? -2 : -3;
@@ -128,18 +134,18 @@ public final class Endpoints {
         return order;
     }
 
-    /** Whether the endpoint gave no response, and has given none since. */
+    /** Whether the endpoint is unresponsive: it failed to respond, and nothing has been received from it since. */
     public boolean isSilent(Endpoint endpoint) {
         Trouble trouble = troubled.get(endpoint);
         return trouble != null && trouble.silent && !stats(endpoint).wasHeardSince(trouble.countedNanos);
     }
 
-    /** Whether a call that waits at one endpoint has reason to move to the other. */
+    /** Whether a call that is waiting at endpoint {@code one} should move to endpoint {@code other}. */
     public boolean isBetter(Endpoint other, Endpoint one) {
         return isInTrouble(one) && (!isInTrouble(other) || (isSilent(one) && !isSilent(other)));
     }
 
-    /** Notes a response of any kind. */
+    /** Records a response of any kind, and whether the node reported itself as sick in it. */
     public void heard(Endpoint endpoint, boolean saysSick) {
         long now = nanoTime.getAsLong();
         stats(endpoint).heard(now, saysSick);
@@ -148,14 +154,14 @@ public final class Endpoints {
         }
     }
 
-    /** Whether calls avoid the endpoint. */
+    /** Whether the endpoint is unhealthy, so that calls avoid it. */
     public boolean isInTrouble(Endpoint endpoint) {
         return troubled.containsKey(endpoint);
     }
 
     /**
-     * Those in trouble that have rested, for the caller to ask whether they answer again. They rest on meanwhile, so that nobody
-     * else does.
+     * Returns the unhealthy endpoints whose backoff has ended, which the caller should probe. Their backoff restarts,
+     * so that no other caller probes them too.
      */
     List<Endpoint> rested() {
         return troubled.isEmpty() ? List.of() : restOn();
@@ -185,7 +191,7 @@ public final class Endpoints {
         troubled = changed;
     }
 
-    /** How long an endpoint rests after so many failures in a row. */
+    /** Returns the backoff after the given number of consecutive failures. */
     private long restNanos(int failures) {
         long millis = Math.min(backoffMillis << (failures - 1), Math.max(backoffMillis, MAX_BACKOFF_MILLIS));
         return TimeUnit.MILLISECONDS.toNanos(millis);
@@ -196,8 +202,8 @@ public final class Endpoints {
     }
 
     /**
-     * The endpoint could not be reached or did not answer. Of all attempts that one outage ends only the first counts: the
-     * others began before anybody knew of it, and only let the endpoint's rest begin anew.
+     * Records that the endpoint could not be reached or did not respond. Of all the attempts that fail in one outage,
+     * only the first counts as a failure. The others began before the outage was known, and only restart the backoff.
      *
      * @param begunNanos when the attempt began
      */
@@ -205,7 +211,10 @@ public final class Endpoints {
         count(endpoint, begunNanos, true);
     }
 
-    /** As {@link #failed}, for an endpoint that responds: it says that it is sick, or another has served a call that it did not. */
+    /**
+     * Like {@link #failed}, but for an endpoint that responds: it reports itself as sick, or another endpoint has
+     * served a call that it did not.
+     */
     public void avoid(Endpoint endpoint, long begunNanos) {
         count(endpoint, begunNanos, false);
     }
@@ -226,7 +235,10 @@ public final class Endpoints {
                         silent || isSilent(endpoint)));
     }
 
-    /** The endpoint has served an attempt that began then. One from before its trouble proves nothing. */
+    /**
+     * Records that the endpoint has served an attempt, which makes it healthy again. An attempt that began before the
+     * last failure proves nothing.
+     */
     public void answered(Endpoint endpoint, long begunNanos) {
         Trouble trouble = troubled.get(endpoint);
         if (trouble != null
@@ -236,7 +248,10 @@ public final class Endpoints {
         }
     }
 
-    /** The endpoint has passed a probe, which a node can do while it fails calls. */
+    /**
+     * Restores an endpoint that has passed a probe. It is put on probation, because a node can pass probes while it
+     * fails calls.
+     */
     synchronized void restore(Endpoint endpoint) {
         Trouble trouble = troubled.get(endpoint);
         if (trouble != null) {

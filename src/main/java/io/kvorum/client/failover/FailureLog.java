@@ -15,16 +15,19 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** What went wrong in the attempts of one call, and what to tell its caller in the end. */
+/** The failures of one call's attempts, from which the exception for the caller is built. */
 public final class FailureLog {
-    /** What Netty puts around the system's words: "finishConnect(..) failed: " and ": localhost/127.0.0.1:8080". */
+    /**
+     * Matches what Netty adds to the operating system's message, such as "finishConnect(..) failed: " and ":
+     * localhost/127.0.0.1:8080".
+     */
     private static final Pattern NETTY_ADDITIONS =
             Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: [^\\s/:]*/\\S+:\\d+$");
 
     private final KvClientOptions options;
     private final Map<Endpoint, String> troubles = new LinkedHashMap<>();
 
-    /** The last refusal by a node, which says more than that another one could not be reached. */
+    /** The last refusal by a node, which is more informative than a failure to reach another node. */
     private KvClientException refusal;
 
     private KvClientException unknown;
@@ -44,7 +47,7 @@ public final class FailureLog {
         }
     }
 
-    /** Notes why an endpoint failed, in a sentence that names the endpoint and has no final period. */
+    /** Records why an endpoint failed, in a sentence that names the endpoint and has no final period. */
     public void add(Endpoint endpoint, String sentence) {
         troubles.put(endpoint, sentence);
     }
@@ -65,7 +68,7 @@ public final class FailureLog {
         return "The client's request queue for " + endpoint + " is full (waitQueue is " + options.waitQueue() + ")";
     }
 
-    /** A sentence for each endpoint, or one for all of them when they only had full queues. */
+    /** Returns a sentence for each endpoint, or a single sentence if they all just had full queues. */
     private String sentences() {
         boolean areAllFull =
                 troubles.keySet().stream().allMatch(e -> fullQueue(e).equals(troubles.get(e)));
@@ -83,7 +86,7 @@ public final class FailureLog {
     /**
      * Returns the failure to report when no attempt has succeeded.
      *
-     * @param sentence the message if no attempt has left anything to tell
+     * @param sentence the message to use if no attempt has logged anything
      */
     public KvClientException summary(boolean inDoubt, String sentence, String requestId) {
         String all = troubles.isEmpty() ? sentence : sentences();
@@ -100,7 +103,8 @@ public final class FailureLog {
         if (refusal != null && troubles.isEmpty()) {
             return Exceptions.afterSentWrite(refusal);
         }
-        // A node that takes long to refuse always has an attempt open at the deadline, and only its refusals say why.
+        // If a node takes long to refuse, an attempt is always open at the deadline, and only the earlier refusals
+        // explain why.
         String why = refusal == null ? all : all + ". Another attempt was rejected: " + refusal.detail();
         return Exceptions.unknownOutcome(Failure.ofSentWrite(why).from(requestId));
     }
@@ -114,7 +118,7 @@ public final class FailureLog {
                 : ". Enable batching in KvClientOptions, reduce concurrency, or increase waitQueue";
     }
 
-    /** The sentence about a request that the endpoint has not seen. */
+    /** Describes the failure of a request that never reached the endpoint. */
     public static String unsent(Endpoint endpoint, Throwable failure) {
         if (Handshakes.failed(failure)) {
             return "Cannot connect to " + endpoint + ": " + Handshakes.explain(endpoint, failure);
@@ -125,19 +129,19 @@ public final class FailureLog {
         return (isOutOfReach ? "Cannot reach " : "Cannot send the request to ") + endpoint + ": " + reason(failure);
     }
 
-    /** The sentence about a request that was sent and got no usable answer. */
+    /** Describes the failure of a request that was sent and got no usable response. */
     public static String unanswered(Endpoint endpoint, Throwable failure) {
         return "Cannot read the response from " + endpoint + ": " + reason(failure);
     }
 
-    /** The end of a sentence that has already named the endpoint. */
+    /** Describes a failure, as the end of a sentence that has already named the endpoint. */
     public static String reason(Throwable failure) {
         String message = failure.getMessage();
         if (message == null || message.isBlank()) {
             return failure.getClass().getSimpleName();
         }
         if (failure instanceof UnknownHostException) {
-            // The JDK says "HOST: REASON", or only "HOST" when it remembers the failure.
+            // The JDK says "HOST: REASON", or only "HOST" if the failure comes from its cache.
             message = message.contains(" ") ? message.replaceFirst("^\\S+: ", "") : "unknown host";
         }
         String words = NETTY_ADDITIONS.matcher(message).replaceAll("");

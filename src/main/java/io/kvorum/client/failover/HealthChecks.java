@@ -17,11 +17,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Probes endpoints, and reports to {@link Endpoints}. An endpoint is probed when a call waits at it, while it serves a watch, when its
- * backoff has ended, and to measure its distance. A client with fast calls and no watches sends no probes.
+ * The client's failure detector, which probes endpoints and reports to {@link Endpoints}. An endpoint is probed when a
+ * call waits at it for too long, while it serves a watch, when its backoff has ended, and to measure its round-trip
+ * time. A client with fast calls and no watches sends no probes.
  *
- * <p>An endpoint counts as silent only if another one answers meanwhile. So neither a slow cluster nor a pause of the client is held
- * against it, and the check needs no history. Callable from any thread; the work runs on the scheduler's.
+ * <p>An endpoint counts as unresponsive only if another endpoint responds in the meantime. So neither a slow cluster
+ * nor a pause of the client counts against it, and the check needs no history. Any thread may call this class; the work
+ * runs on the scheduler's thread.
  */
 public final class HealthChecks {
     private static final long INTERVAL_NANOS = MILLISECONDS.toNanos(500);
@@ -41,25 +43,28 @@ public final class HealthChecks {
     /**
      * The response to a probe.
      *
-     * @param status 0 when the endpoint hung up
-     * @param sickness why the node asks clients to avoid it; null when it does not
+     * @param status the HTTP status, or 0 if the endpoint closed the connection
+     * @param sickness why the node asks clients to avoid it; null if it does not
      */
     public record Report(int status, String sickness) {
-        /** A server error comes from a proxy without a node. Other errors may come from one that does not pass probes on. */
+        /**
+         * Whether the probe was passed. A server error comes from a proxy whose node is gone. Other errors are ignored,
+         * because they may come from a proxy that does not forward probes.
+         */
         boolean isHealthy() {
             return status < 500 && sickness == null;
         }
 
-        /** Whether the endpoint reacted as a proxy does whose node is gone. */
+        /** Whether the endpoint behaved like a proxy whose node is gone. */
         public boolean foundNoNode() {
             return status == 0 || status >= 500;
         }
     }
 
-    /** Asks one endpoint, and records its response and round trip in {@link Endpoints}. */
+    /** The port that probes one endpoint, and records its response and round-trip time in {@link Endpoints}. */
     @FunctionalInterface
     public interface Probe {
-        /** Fails when the endpoint does not answer. */
+        /** Sends a probe. Fails if the endpoint does not respond. */
         Future<Report> send(Endpoint endpoint);
     }
 
@@ -72,7 +77,7 @@ public final class HealthChecks {
         endpoints.inOrder().forEach(endpoint -> checks.put(endpoint, new Check(endpoint)));
     }
 
-    /** A call has waited unusually long at the endpoint. */
+    /** Probes an endpoint at which a call has waited unusually long, unless it was probed recently. */
     public void suspect(Endpoint endpoint) {
         Check check = checks.get(endpoint);
         if (checks.size() > 1 && check.isDue() && !endpoints.isSilent(endpoint)) {
@@ -81,13 +86,13 @@ public final class HealthChecks {
     }
 
     /**
-     * Checks the endpoint of a watch until the result is cancelled.
+     * Monitors the endpoint of a watch until the result is cancelled.
      *
-     * @param leave is told once why the watch should reconnect
+     * @param leave called at most once, with the reason why the watch should reconnect
      */
     public Scheduler.Cancellable watch(Endpoint endpoint, Consumer<String> leave) {
         Check check = checks.get(endpoint);
-        // A watch that begins at an endpoint in trouble has usually found no better one, and must not be sent away
+        // A watch that starts at an unhealthy endpoint has usually found no better one, and must not be told to leave
         // again and again.
         Watcher watcher = new Watcher(leave, endpoints.isInTrouble(endpoint));
         check.watchers.add(watcher);
@@ -95,7 +100,7 @@ public final class HealthChecks {
         return () -> check.watchers.remove(watcher);
     }
 
-    /** Restores the endpoints whose backoff has ended, if they are healthy again. */
+    /** Probes the endpoints whose backoff has ended, and restores those that are healthy again. */
     public void probeRested() {
         for (Endpoint rested : endpoints.rested()) {
             long begun = nanoTime.getAsLong();
@@ -111,7 +116,10 @@ public final class HealthChecks {
         }
     }
 
-    /** Counts a call that distance may have slowed or diverted, and measures all round trips now and then. */
+    /**
+     * Counts a call that may have been slowed or rerouted by network distance, and occasionally measures the round-trip
+     * times of all endpoints.
+     */
     public void survey() {
         long now = nanoTime.getAsLong();
         if (checks.size() > 1
@@ -133,7 +141,7 @@ public final class HealthChecks {
         }
     }
 
-    /** The probing of one endpoint. */
+    /** The probing state of one endpoint, and the watches that depend on it. */
     private final class Check {
         private final Endpoint endpoint;
         private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
@@ -162,7 +170,7 @@ public final class HealthChecks {
             probe.send(endpoint).onComplete(report -> {
                 running = false;
                 if (report.failed()) {
-                    // A failed handshake says nothing against the connections that are open.
+                    // A failed TLS handshake says nothing about the connections that are already open.
                     if (!Handshakes.failed(report.cause())) {
                         cutOff(FailureLog.reason(report.cause()));
                     }
@@ -180,7 +188,7 @@ public final class HealthChecks {
 
         private void compare(long begun) {
             long asked = nanoTime.getAsLong();
-            // Two witnesses, because one may be down without the client knowing it.
+            // Probe two other endpoints for comparison, because one may be down without the client knowing it.
             endpoints.inOrder().stream()
                     .filter(other -> !other.equals(endpoint) && isSilentSince(begun))
                     .limit(2)
@@ -198,7 +206,10 @@ public final class HealthChecks {
             return !endpoints.stats(endpoint).wasHeardSince(nanos);
         }
 
-        /** Watches reconnect even without another endpoint, so that their mirrors stop claiming to be current. */
+        /**
+         * Makes the endpoint's watches reconnect even if there is no other endpoint, so that their mirrors stop
+         * claiming to be current.
+         */
         private void cutOff(String reason) {
             if (!wasCutOff) {
                 watchers.forEach(watcher -> dismiss(watcher, reason));

@@ -18,9 +18,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Which endpoint a key prefers. Each endpoint is asked of which keys it is a replica, so the client needs no names or addresses of
- * nodes, and calls nobody but its endpoints. Among the replicas, rendezvous hashing decides: a key keeps its endpoint whatever becomes
- * of the others. Any node serves any key, so outdated ranges cost only a hop. Callable from any thread.
+ * The routing of keys to endpoints that are their replicas. Each endpoint is asked which key ranges it holds, so the
+ * client needs no names or addresses of nodes, and calls only its configured endpoints. Rendezvous hashing chooses
+ * among the replicas, so a key keeps its endpoint whatever happens to the others. Any node serves any key, so outdated
+ * ranges cost only an extra hop. Thread-safe.
  */
 public final class KeyRouting {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -39,13 +40,22 @@ public final class KeyRouting {
     private final LongSupplier nanoTime;
     private final AtomicLong refreshNanos;
 
-    /** An endpoint that has not told its ranges, such as an older node, counts as a replica of all keys. */
+    /**
+     * The ranges of each endpoint. An endpoint that has not reported any, such as an older node, counts as a replica of
+     * all keys.
+     */
     private final Map<Endpoint, Ranges> held = new ConcurrentHashMap<>();
 
-    /** The keys of which a node is a replica, and the first replica. Nodes before 0.4.0 tell none of the latter. */
+    /**
+     * The key ranges of which a node is a replica, and those of which it is the first replica. Nodes before 0.4.0 do
+     * not report the latter.
+     */
     public record Ranges(KeyRanges all, KeyRanges first) {}
 
-    /** @param seed the same in every client that spells the endpoint alike, so that they agree about a key */
+    /**
+     * An endpoint with its hash seed. The seed is the same in every client that spells the endpoint the same way, so
+     * those clients route a key alike.
+     */
     private record Target(Endpoint endpoint, long seed) {}
 
     private record Rank(Endpoint endpoint, boolean mustForward, long weight) implements Comparable<Rank> {
@@ -57,7 +67,7 @@ public final class KeyRouting {
         }
     }
 
-    /** @param ask sends {@link #RANGES} to an endpoint */
+    /** Creates the routing, which uses {@code ask} to send {@link #RANGES} to an endpoint. */
     public KeyRouting(List<Endpoint> endpoints, Function<Endpoint, Future<Ranges>> ask, LongSupplier nanoTime) {
         this.targets = endpoints.stream()
                 .map(endpoint -> new Target(endpoint, KeyHash.hash(endpoint.toString())))
@@ -67,7 +77,10 @@ public final class KeyRouting {
         this.refreshNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** Null for any other answer, such as a proxy's page. That is no reason to think the endpoint down. */
+    /**
+     * Parses the ranges. Returns null for any other response, such as a proxy's page, which is no reason to consider
+     * the endpoint down.
+     */
     private static Ranges ranges(HttpCall.Answer answer) {
         try {
             JsonObject json = answer.json();
@@ -79,13 +92,19 @@ public final class KeyRouting {
         }
     }
 
-    /** All endpoints, the replicas of the key first. It goes by what is known now, and waits for no answer. */
+    /**
+     * Returns all endpoints, with the key's replicas first. Uses the ranges that are known now, and never waits for a
+     * response.
+     */
     public List<Endpoint> preferredBy(String key) {
         long position = KeyHash.hash(key);
         return ranked(position, position);
     }
 
-    /** As {@link #preferredBy}, but the key's first replica leads. Rounds queue there, and can do with one round trip. */
+    /**
+     * Like {@link #preferredBy}, but starts with the key's first replica. Paxos rounds queue at that node, where they
+     * may need only one round trip.
+     */
     public List<Endpoint> preferredForRound(String key) {
         long position = KeyHash.hash(key);
         List<Endpoint> order = ranked(position, position);
@@ -99,7 +118,10 @@ public final class KeyRouting {
         return order;
     }
 
-    /** As {@link #preferredBy}, but all keys rank their replicas alike, in an order that the number decides. */
+    /**
+     * Like {@link #preferredBy}, but all keys rank their replicas in the same order, which the number of the run
+     * determines.
+     */
     public List<Endpoint> preferredInRun(String key, int run) {
         return ranked(KeyHash.hash(key), Integer.toUnsignedLong(run));
     }
@@ -109,7 +131,9 @@ public final class KeyRouting {
         return ranges == null || ranges.all().contains(position);
     }
 
-    /** @param draw decides the order among the replicas */
+    /**
+     * Ranks the endpoints for a position on the ring. Replicas come first, in an order that {@code draw} determines.
+     */
     private List<Endpoint> ranked(long position, long draw) {
         refreshIfDue();
         List<Rank> ranks = new ArrayList<>(targets.size());
@@ -123,7 +147,10 @@ public final class KeyRouting {
         return order;
     }
 
-    /** An endpoint that tells none this time keeps its ranges, so that its keys come back with it. */
+    /**
+     * Fetches the ranges again. An endpoint that reports none keeps its old ranges, so that its keys return to it when
+     * it recovers.
+     */
     private void refreshIfDue() {
         long due = refreshNanos.get();
         long now = nanoTime.getAsLong();
@@ -138,7 +165,7 @@ public final class KeyRouting {
         }
     }
 
-    /** The finalizer of SplitMix64: each bit of the input changes half of those of the result. */
+    /** The finalizer of SplitMix64: each input bit changes half of the output bits. */
     private static long mix(long bits) {
         long mixed = (bits ^ bits >>> 30) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94d049bb133111ebL;

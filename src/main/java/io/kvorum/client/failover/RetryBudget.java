@@ -23,7 +23,7 @@ public final class RetryBudget {
         this.nextTrialNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** Counts a call of the application. */
+    /** Counts a call by the application, which earns a tenth of a retry. */
     public void called() {
         deposit(1);
     }
@@ -34,8 +34,8 @@ public final class RetryBudget {
     }
 
     /**
-     * As {@link #tryRetry}, after a failure that load does not explain. A few trials a second pass even when the budget is spent, because
-     * an application whose threads all wait earns no tokens.
+     * Like {@link #tryRetry}, but after a failure that load does not explain. A few trial retries per second are
+     * allowed even when the budget is spent, because an application whose threads are all waiting earns no tokens.
      */
     public boolean tryRetryAfterOutage() {
         long due = nextTrialNanos.get();
@@ -43,7 +43,10 @@ public final class RetryBudget {
         return tryRetry() || (now - due >= 0 && nextTrialNanos.compareAndSet(due, now + TRIAL_INTERVAL_NANOS));
     }
 
-    /** A retry after an outage has succeeded. It earns two more, so that the waiting calls follow as in TCP's slow start. */
+    /**
+     * Records that a retry after an outage has succeeded. This earns two more retries, so that the waiting calls follow
+     * as in TCP's slow start.
+     */
     public void recovered() {
         deposit(2 * RETRY_COST);
     }
