@@ -18,7 +18,10 @@ import io.kvorum.request.retry.WriteIds;
 import io.kvorum.version.HybridTimestamp;
 import io.vertx.core.buffer.Buffer;
 
-/** Whether one call may be sent again: a read always, a write with an id as {@link RetryableWrite} says, any other only if it was refused. */
+/**
+ * The retry state of one call, which says whether it may be sent again. A read always may, a write with an id follows
+ * the rules of {@link RetryableWrite}, and any other write may only if it was refused.
+ */
 public final class CallState {
     private final boolean write;
 
@@ -28,7 +31,7 @@ public final class CallState {
     /** Null unless the call is a write that may get an id. */
     private final RetryableWrite retryable;
 
-    /** Whether a write that gets no id may have been applied. */
+    /** Whether a write without an id may have been applied. */
     private boolean sent;
 
     public CallState(boolean write) {
@@ -37,7 +40,7 @@ public final class CallState {
         this.retryable = null;
     }
 
-    /** @param ids null if the call gets none */
+    /** Creates the state of a key operation. {@code ids} is null if writes get no ids. */
     public CallState(KvRequest request, WriteIds ids) {
         this.write = request.operation().isWrite();
         this.request = request;
@@ -68,7 +71,7 @@ public final class CallState {
         return retryable == null ? Turn.GO : retryable.takeTurn();
     }
 
-    /** Ends a call that was told {@link Turn#REPLACED}, and returns the body of its response. */
+    /** Ends a call whose turn was {@link Turn#REPLACED}, and returns the response body to report for it. */
     public Buffer succeedAsReplaced() {
         return ReplacedWrites.body(request, retryable);
     }
@@ -117,7 +120,8 @@ public final class CallState {
             }
             return mayPass || unknown ? Next.RETRY : Next.FAIL;
         }
-        // The type decides, because a proxy's failure has no code, and a newer node's may have an unknown one.
+        // The exception's type decides, because a proxy's failure has no code, and a newer node may send an unknown
+        // code.
         FailureCode otherwise = mayPass ? FailureCode.UNAVAILABLE : FailureCode.INVALID_REQUEST;
         FailureCode code =
                 failure.code().filter(known -> known.retryable() == mayPass).orElse(otherwise);

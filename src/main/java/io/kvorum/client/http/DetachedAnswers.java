@@ -15,16 +15,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads answers in the {@link DetachedForm}. Their results equal those of the same answers in JSON. */
+/** The parser for responses in the {@link DetachedForm}. Its results equal those of the same responses in JSON. */
 public final class DetachedAnswers {
     private static final String WHAT = "The response";
 
-    /** Bytes of a usual key and content type, with their names. */
+    /** The size in bytes of a typical key and content type, with their member names. */
     private static final int ENVELOPE = 256;
 
     private DetachedAnswers() {}
 
-    /** Throws as {@link Answers} does when the answer is malformed. */
+    /** Reads the response to a get. Throws as {@link Answers} does if the response is malformed. */
     public static GetResult get(String key, HttpCall.Answer answer) {
         Buffer body = answer.body();
         int newline = 0;
@@ -47,7 +47,7 @@ public final class DetachedAnswers {
     }
 
     private static Value value(JsonObject line, byte[] bytes) {
-        // A proxy that ends a body by closing the connection can cut it short unnoticed.
+        // A proxy that ends a body by closing the connection can truncate it unnoticed.
         long announced = line.getLong(DetachedForm.BYTES);
         if (announced != bytes.length) {
             throw new IllegalArgumentException(
@@ -56,7 +56,7 @@ public final class DetachedAnswers {
         return new Value(bytes, Answers.text(line, "contentType"), line.getBoolean(DetachedForm.JSON, false));
     }
 
-    /** The answer as a node sends it in JSON. */
+    /** Rebuilds the response as a node would send it in JSON. */
     private static JsonObject inJson(JsonObject line, Value value, String etag) {
         FastJson json = new FastJson(ENVELOPE + ValueJson.room(value));
         json.put('{');

@@ -28,15 +28,15 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One request, whichever endpoint takes it.
+ * An HTTP request that can be sent to any endpoint, with the parser for its response.
  *
- * @param <T> what its answer becomes
- * @param path raw path from the first slash on, percent-encoded, without query
- * @param query parameters whose values need no encoding
- * @param body null for none
- * @param write whether it may change something, so that silence after sending it leaves its outcome unknown
- * @param parser reads an answer below status 500; a {@link KvClientException} from it is the request's failure, any
- *     other exception means that the answer was not understood
+ * @param <T> the type of the parsed response
+ * @param path the percent-encoded path, from the first slash on and without the query
+ * @param query parameters whose values need no further encoding
+ * @param body null if there is none
+ * @param write whether the request may change something, so that its outcome is unknown if no response arrives
+ * @param parser reads a response with a status below 500. A {@link KvClientException} from the parser is the request's
+ *     failure, and any other exception means that the response was not understood
  */
 public record HttpCall<T>(
         HttpMethod method,
@@ -54,7 +54,7 @@ public record HttpCall<T>(
 
     private static final Set<Integer> HEAD_TOO_LONG = Set.of(414, 431);
 
-    /** With these statuses, proxies also end requests that they have passed on. */
+    /** Proxies use these statuses even for requests that they have already forwarded. */
     private static final Set<Integer> GAVE_UP = Set.of(408, 499);
 
     public HttpCall {
@@ -63,10 +63,11 @@ public record HttpCall<T>(
     }
 
     /**
-     * A request whose path ends in a key. Its checksum goes along, so that a node refuses a path that a proxy has changed.
+     * Creates a request whose path ends in a key. The key's checksum is sent along, so that a node rejects a path that
+     * a proxy has changed.
      *
      * @param route the path before the key
-     * @throws RejectedException when the key cannot be sent
+     * @throws RejectedException if the key cannot be sent
      */
     public static <T> HttpCall<T> ofKey(
             HttpMethod method,
@@ -82,13 +83,16 @@ public record HttpCall<T>(
         return new HttpCall<>(method, path, query, all, body, !method.equals(HttpMethod.GET), parser);
     }
 
-    /** A batch. The node is asked to read all of it first, for nginx sends no more of a body once the answer has begun. */
+    /**
+     * Creates a batch request. The node is asked to read the whole body first, because nginx stops sending a body once
+     * the response has begun.
+     */
     public static <T> HttpCall<T> ofBatch(String type, Buffer body, boolean write, Function<Answer, T> parser) {
         Map<String, String> headers = Map.of("Accept", type, "Content-Type", type, "X-Kvorum-Buffer", "true");
         return new HttpCall<>(HttpMethod.POST, "/kv", Map.of(), headers, body, write, ok(write, parser));
     }
 
-    /** The parser for answers of status 200. Any other status is the request's failure. */
+    /** Wraps a parser for responses with status 200, so that any other status fails the request. */
     public static <T> Function<Answer, T> ok(boolean write, Function<Answer, T> parser) {
         return answer -> {
             if (answer.status() != 200) {
@@ -98,41 +102,44 @@ public record HttpCall<T>(
         };
     }
 
-    /** The id that an answer names, else the one that was sent. */
+    /** Returns the request id in a response's headers or, if there is none, the id that was sent. */
     public static String requestId(MultiMap headers, String sent) {
         String named = headers.get(REQUEST_ID);
         return named != null ? named : sent;
     }
 
-    /** This read as a long poll. */
+    /** Returns this read as a long poll. */
     public HttpCall<T> waiting(long millis) {
         Map<String, String> all = new HashMap<>(query);
         all.put(RequestFields.WAIT.name(), millis + "ms");
         return new HttpCall<>(method, path, all, headers, body, write, parser);
     }
 
-    /** Whether it reads or writes keys. These requests go by the core client of Vert.x, all others by Web Client. */
+    /**
+     * Whether the request reads or writes keys. Such requests use the core Vert.x client, and all others use Web
+     * Client.
+     */
     public boolean isHot() {
         return path.startsWith("/kv");
     }
 
     /**
-     * An answer with its whole body.
+     * A response with its whole body.
      *
-     * @param etag the header as it came; null when there is none
-     * @param partial whether the caller's rights narrowed a list
+     * @param etag the header as received; null if there is none
+     * @param partial whether the caller's access rights narrowed a list
      * @param detached whether the body has the {@link DetachedForm}
      */
     public record Answer(int status, Buffer body, String requestId, String etag, boolean partial, boolean detached) {
-        /** An answer in any other form. */
+        /** Creates a response that is not in the detached form. */
         public Answer(int status, Buffer body, String requestId, String etag, boolean partial) {
             this(status, body, requestId, etag, partial, false);
         }
 
         /**
-         * Reads the headers that the client needs.
+         * Creates a response, keeping only the headers that the client needs.
          *
-         * @param requestId the one that was sent
+         * @param requestId the id that was sent
          */
         public static Answer of(int status, MultiMap headers, Buffer body, String requestId) {
             String type = headers.get(HttpHeaders.CONTENT_TYPE);
@@ -145,17 +152,20 @@ public record HttpCall<T>(
                     type != null && type.startsWith(DetachedForm.TYPE));
         }
 
-        /** The body of an answer about one value, with the member {@code etag} that the event bus and batches have. */
+        /**
+         * Returns the body of a response about one value, with the {@code etag} member that event bus replies and batch
+         * results have.
+         */
         public JsonObject tagged() {
             String tag = Conditions.etagOf(etag);
             return tag == null ? json() : json().put("etag", tag);
         }
 
         /**
-         * Gives back the body of an answer about this key. Older nodes know no {@link KeyChecksum}, so only the answer shows that a
-         * proxy has changed the path.
+         * Checks that the body is about the given key, and returns it. Older nodes ignore the {@link KeyChecksum}, so
+         * only their response shows that a proxy has changed the path.
          *
-         * @throws KvClientException when it is about another key
+         * @throws KvClientException if the body is about another key
          */
         public JsonObject about(String key, JsonObject json, boolean write) {
             if (!(json.getValue("key") instanceof String other) || other.equals(key)) {
@@ -173,18 +183,18 @@ public record HttpCall<T>(
         }
 
         /**
-         * The body as a JSON object.
+         * Parses the body as a JSON object.
          *
-         * @throws RuntimeException when it is none
+         * @throws RuntimeException if the body is anything else
          */
         public JsonObject json() {
             return JsonObjects.read("The response", body.getBytes());
         }
 
         /**
-         * The body as JSON objects, one a line.
+         * Parses the body as JSON objects, one per line.
          *
-         * @throws RuntimeException when a line is none
+         * @throws RuntimeException if a line is anything else
          */
         public List<JsonObject> lines() {
             List<JsonObject> objects = new ArrayList<>();
@@ -197,7 +207,7 @@ public record HttpCall<T>(
             return objects;
         }
 
-        /** A node's problem document; an empty object for any other body, such as a proxy's page. */
+        /** Returns the node's problem document, or an empty object for any other body, such as a proxy's page. */
         public JsonObject problem() {
             try {
                 JsonObject json = json();
@@ -207,7 +217,10 @@ public record HttpCall<T>(
             }
         }
 
-        /** Whether the node is of a release that does not know this query parameter. Only its wording tells that. */
+        /**
+         * Whether the node runs a release that does not know this query parameter. Only the wording of the error shows
+         * that.
+         */
         public boolean refusesParameter(String name) {
             return status == FailureCode.INVALID_REQUEST.status()
                     && problem().getValue("detail") instanceof String detail
@@ -219,7 +232,10 @@ public record HttpCall<T>(
             return problem.isEmpty() ? foreignFailure(write) : Answers.failure(problem, status, write, requestId);
         }
 
-        /** An answer that no node wrote is an outage and has no code, unless it refuses the size of the request. */
+        /**
+         * Converts an error response that did not come from a node. It counts as an outage and has no code, unless it
+         * rejects the size of the request.
+         */
         private KvClientException foreignFailure(boolean write) {
             if (status == FailureCode.TOO_LARGE.status()) {
                 return Exceptions.rejected(
@@ -234,7 +250,7 @@ public record HttpCall<T>(
             return write && !wasTurnedAway ? Exceptions.unknownOutcome(outage()) : Exceptions.unavailable(outage());
         }
 
-        /** What to tell of an answer that no node wrote. */
+        /** Describes a response that did not come from a node. */
         public Failure outage() {
             String detail = "Received HTTP " + status
                     + " from a server that is not a Kvorum node. Check that the address points to a node or its proxy";
@@ -242,7 +258,7 @@ public record HttpCall<T>(
         }
     }
 
-    /** The request URI at an endpoint, with the node's deadline when there is one. */
+    /** Returns the request URI for an endpoint, including the node's deadline if there is one. */
     public String uri(Endpoint endpoint, Long timeoutMs) {
         StringBuilder uri = new StringBuilder(endpoint.prefix()).append(path);
         char separator = '?';

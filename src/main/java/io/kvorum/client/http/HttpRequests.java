@@ -23,22 +23,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A request as HTTP: each option goes into the query, a header or the body, as its row in {@link RequestFields} says. */
+/**
+ * The conversion of a {@link KvRequest} to HTTP. Each option goes into the query, a header or the body, as its entry in
+ * {@link RequestFields} says.
+ */
 public final class HttpRequests {
     private static final String JSON = "application/json";
-    /** A node takes 16 KiB of headers in all; a longer context goes into the body. */
+    /** A node accepts 16 KiB of headers in total, so a context longer than this goes into the body. */
     private static final int MAX_CONTEXT_HEADER = 8 * 1024;
 
-    /** Bytes of a usual body beside its value. */
+    /** The size in bytes of a typical body without its value. */
     private static final int ENVELOPE = 128;
 
     private HttpRequests() {}
 
     /**
-     * Renders a request as a call.
+     * Converts a request to an HTTP call.
      *
-     * @param reader gets answers of status 200. That of a get or a take gets others too, for siblings and an absent key are no failures
-     * @throws RejectedException when something in it cannot be sent
+     * @param reader reads responses with status 200. For a get or a take it also reads the others, because siblings and
+     *     an absent key are not failures
+     * @throws RejectedException if part of the request cannot be sent
      */
     public static <T> HttpCall<T> of(KvRequest request, Function<HttpCall.Answer, T> reader) {
         Operation operation = request.operation();
@@ -52,7 +56,7 @@ public final class HttpRequests {
         options.forEach((field, written) -> {
             String text = written.toString();
             if (field.isIn(Place.QUERY)) {
-                // Released clients leave the colons of a moment as they are.
+                // Released clients do not encode the colons in an instant.
                 query.put(field.name(), field == RequestFields.EXPIRES ? text : Keys.encodeAny(text));
             } else if (envelope != null && field.isIn(Place.BODY)) {
                 envelope.put(field.name(), written);
@@ -75,7 +79,9 @@ public final class HttpRequests {
         return HttpCall.ofKey(method, "/kv/", request.key(), query, headers, body, parser);
     }
 
-    /** As {@link #of}, for a request that {@linkplain BatchItems#fits fits into a batch}. Only its key is checked now. */
+    /**
+     * Like {@link #of}, for a request that {@linkplain BatchItems#fits fits into a batch}. Only the key is checked now.
+     */
     public static <T> LazyCall<T> lazily(KvRequest request, Function<HttpCall.Answer, T> reader) {
         Keys.check(request.key());
         return new LazyCall<>(request.operation().isWrite(), parser(request, reader), () -> of(request, reader));
@@ -86,8 +92,8 @@ public final class HttpRequests {
     }
 
     /**
-     * Bytes of type JSON cannot go raw: a JSON body is the envelope around a value, not the value. And only an envelope has room
-     * for a long context.
+     * Whether the body must be a JSON envelope. Bytes with a JSON content type cannot be sent raw, because a node reads
+     * a JSON body as the envelope around a value. A context that is too long for a header also needs an envelope.
      */
     private static boolean needsEnvelope(Value value, Map<RequestField<?>, Object> options) {
         if (options.get(RequestFields.CONTEXT) instanceof String context && context.length() > MAX_CONTEXT_HEADER) {

@@ -4,7 +4,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An {@link HttpCall} whose path, headers and body are made only when it is sent as a request of its own. In a batch it needs none of them.
+ * An {@link HttpCall} whose path, headers and body are built only when it is sent as a request of its own. A call in a
+ * batch needs none of them.
  *
  * @param write as in {@link HttpCall}
  * @param parser as in {@link HttpCall}

@@ -9,9 +9,9 @@ import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.vertx.core.buffer.Buffer;
 
-/** One call as the payload of an exchange. */
+/** The {@link Payload} of a single call. */
 public final class SinglePayload<T> implements Payload<T> {
-    /** For a call that is not about one key, such as a list. */
+    /** The extra time for a call that is not about one key, such as a list. */
     private static final long EXTRA_MILLIS = 100;
 
     private final LazyCall<T> call;
@@ -31,7 +31,7 @@ public final class SinglePayload<T> implements Payload<T> {
         this.bytes = call.body() == null ? 0 : call.body().length();
     }
 
-    /** @param ids null if writes get none */
+    /** Creates the payload of a key operation. {@code ids} is null if writes get no ids. */
     public SinglePayload(LazyCall<T> call, KvRequest ofKey, WriteIds ids) {
         this.call = call;
         this.policy = Policy.RETRY;
@@ -115,7 +115,7 @@ public final class SinglePayload<T> implements Payload<T> {
 
     @Override
     public boolean acceptsEarlier(HttpCall.Answer answer, boolean laterRefused) {
-        // A first attempt is refused without a receipt, so its twin may still succeed.
+        // The refusal of a write's first attempt leaves no receipt, so a concurrent attempt may still succeed.
         return isWrite() ? answer.status() == 200 && (canRace() || laterRefused) : answer.status() < 500;
     }
 

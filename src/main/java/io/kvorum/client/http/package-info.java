@@ -1,5 +1,6 @@
 /**
- * A call in its HTTP form, and whether it may be sent again. Nothing here sends it. Begin at {@code HttpCall} and {@code Payload}.
+ * The HTTP form of a call, and the rules for whether it may be sent again. Nothing in this package sends it. Begin at
+ * {@code HttpCall} and {@code Payload}.
  *
  * <p>Internal: not part of the client's API.
  */
