@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The header {@code Authorization} of one client's requests, kept fresh where the token may change. Thread-safe. */
+/**
+ * The {@code Authorization} header of one client's requests. It is refreshed if the token comes from a file or a
+ * supplier. Thread-safe.
+ */
 public final class Authorization {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_SECONDS = 5;
@@ -22,7 +25,10 @@ public final class Authorization {
 
     private final LongSupplier nanoTime;
 
-    /** Not the workers of Vert.x: all of them may be waiting for this client. The thread ends by itself. */
+    /**
+     * The thread that fetches the token, which ends when idle. Vert.x workers cannot be used, because all of them may
+     * be waiting for this client.
+     */
     private final Executor asker =
             new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "kvorum-client-token");
@@ -30,14 +36,18 @@ public final class Authorization {
                 return thread;
             });
 
-    /** Those who wait for the source. Each leaves when its request ends, for a source may hang for ever. */
+    /** The requests that wait for the token source. Each is removed when it ends, because a source may hang forever. */
     private final Set<Promise<Void>> waiting = new LinkedHashSet<>();
 
     private boolean isAsking;
     private volatile String header;
     private volatile long staleNanos;
 
-    /** @throws IllegalArgumentException when the token's file is of no use */
+    /**
+     * Creates the header, and reads the token file if there is one.
+     *
+     * @throws IllegalArgumentException if the token file is unusable
+     */
     public Authorization(Credentials credentials, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.staleNanos = nanoTime.getAsLong();
@@ -62,14 +72,15 @@ public final class Authorization {
         try {
             text = supplier.get();
         } catch (Throwable e) {
-            // Neither its message nor itself as a cause: it may quote the answer of an identity provider.
+            // The exception is neither quoted nor kept as the cause, because it may contain the response of an identity
+            // provider.
             throw new IllegalArgumentException(
                     "The token supplier threw " + e.getClass().getName());
         }
         return new Token(text);
     }
 
-    /** Null without a token. */
+    /** Returns the header's value, or null if there is no token. */
     public String header() {
         return header;
     }
@@ -84,12 +95,15 @@ public final class Authorization {
         return source != null;
     }
 
-    /** A node did not take the token, so the next request looks for a newer one. */
+    /** Records that a node has rejected the token, so that the next request fetches it again. */
     public void refused() {
         staleNanos = nanoTime.getAsLong();
     }
 
-    /** Completes the promise on another thread. It fails only when there has never been a token. */
+    /**
+     * Fetches the token, and completes the promise on another thread. The promise fails only if there has never been a
+     * token.
+     */
     public synchronized void renew(Promise<Void> renewed) {
         waiting.add(renewed);
         if (!isAsking) {
@@ -98,7 +112,7 @@ public final class Authorization {
         }
     }
 
-    /** Its request has ended. */
+    /** Removes the promise of a request that has ended. */
     public synchronized void forget(Promise<Void> renewed) {
         waiting.remove(renewed);
     }
@@ -107,7 +121,8 @@ public final class Authorization {
         try {
             take(source.get());
         } catch (IllegalArgumentException e) {
-            // Else the last token may well hold still, while a file is half written or a provider is down.
+            // If there is an earlier token, keep it. It may still be valid while a file is half written or a provider
+            // is down.
             if (header == null) {
                 asked().forEach(renewed -> renewed.fail(e));
                 return;

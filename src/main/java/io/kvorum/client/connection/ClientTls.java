@@ -24,16 +24,19 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The TLS of a client. Its files are checked at once: Vert.x would find fault with them at each request, and not name them. */
+/**
+ * The TLS options of a client. Its files are checked up front, because Vert.x would fail every request without naming
+ * the file.
+ */
 public final class ClientTls {
     private static final Set<String> PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
 
     private ClientTls() {}
 
     /**
-     * Blocks while it reads the files.
+     * Creates the options. Blocks while it reads the files.
      *
-     * @throws IllegalArgumentException when one is of no use
+     * @throws IllegalArgumentException if a file is unusable
      */
     public static HttpClientOptions options(Credentials credentials) {
         HttpClientOptions options =
@@ -59,12 +62,15 @@ public final class ClientTls {
         return options;
     }
 
-    /** Whether the client may present a certificate. An {@code SSLContext} does not tell whether it has one. */
+    /** Whether the client may present a certificate. An {@code SSLContext} does not reveal whether it has one. */
     public static boolean mayShowCertificate(Credentials credentials) {
         return credentials.certificate() != null || credentials.sslContext() != null;
     }
 
-    /** Reads them when Vert.x prepares the first TLS connection, so that a client of plain HTTP does not pay for it. */
+    /**
+     * The JDK's trusted authorities. They are loaded when Vert.x prepares the first TLS connection, so that a client
+     * without TLS does not pay for that.
+     */
     private static final class JdkAuthorities implements TrustOptions {
         @Override
         public TrustOptions copy() {
@@ -82,7 +88,7 @@ public final class ClientTls {
         }
     }
 
-    /** Makes the TLS engines from the application's own context. */
+    /** Options that create TLS engines from the application's own {@code SSLContext}. */
     private static final class ApplicationEngine extends JdkSSLEngineOptions {
         private final SSLContext context;
 
@@ -100,7 +106,10 @@ public final class ClientTls {
             return this::create;
         }
 
-        /** Vert.x leaves the check of the host name to the factory, and an {@code SSLContext} does not make it by itself. */
+        /**
+         * Adds host name verification, which Vert.x leaves to the factory, and which an {@code SSLContext} does not do
+         * by itself.
+         */
         private SslContext create() {
             SslContext unchecked = new JdkSslContext(
                     context,

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Gets connections to where a name leads now. Vert.x pools them by address, so those to an old address are not used again. When nobody is
- * at one address of a name, this tries the others, for {@code localhost} may be {@code ::1} as well.
+ * Opens connections to the current addresses of a host name. Vert.x pools connections by address, so those to an old
+ * address are not reused. If one address of a name cannot be reached, the others are tried, because {@code localhost}
+ * may also resolve to {@code ::1}.
  */
 public final class Connector {
     private final HttpClient http;
@@ -30,7 +31,8 @@ public final class Connector {
     /**
      * Opens a request on a connection to the host.
      *
-     * @param options with a connect timeout, which holds for all addresses together. Their server is set to the address of a name
+     * @param options must have a connect timeout, which covers all addresses together. If the host is a name, their
+     *     server is set to the chosen address
      */
     public Future<HttpClientRequest> request(RequestOptions options) {
         if (AddressCache.isLiteral(options.getHost())) {
@@ -71,7 +73,7 @@ public final class Connector {
                 && !String.valueOf(response.getHeader("Content-Type")).startsWith("application/problem+json");
     }
 
-    /** Whether nobody took the connection, rather than that none was free. */
+    /** Whether connecting failed, as opposed to the pool having no free connection. */
     private static boolean isAbsence(Throwable failure) {
         return failure instanceof SocketException;
     }

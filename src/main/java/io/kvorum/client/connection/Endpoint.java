@@ -7,19 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One place where a node, or a proxy before nodes, listens.
+ * The address of a node, or of a proxy in front of nodes.
  *
- * @param host a name or a literal, an IPv6 one in its brackets: so the Host header needs it
- * @param prefix path before the routes, without a slash at its end; empty for none
+ * @param host a name or an IP address. An IPv6 address keeps its brackets, which the Host header needs
+ * @param prefix the path before the routes, without a trailing slash; empty if there is none
  */
 public record Endpoint(boolean ssl, String host, int port, String prefix) {
     private static final Pattern UNDERSCORED =
             Pattern.compile("([A-Za-z0-9][A-Za-z0-9.-]*_[A-Za-z0-9._-]*)(?::([0-9]{1,5}))?");
 
     /**
-     * Reads {@code host:port} or {@code http[s]://host[:port][/prefix]}.
+     * Parses {@code host:port} or {@code http[s]://host[:port][/prefix]}.
      *
-     * @throws IllegalArgumentException saying what an endpoint looks like
+     * @throws IllegalArgumentException with a message that shows the valid forms
      */
     public static Endpoint parse(String text) {
         return parse(text, false);
@@ -39,7 +39,7 @@ public record Endpoint(boolean ssl, String host, int port, String prefix) {
             if (!known || !plain || uri.getRawAuthority() == null) {
                 throw malformed(text);
             }
-            // Names with an underscore, as containers have them, are no host names to a URI.
+            // URI does not accept host names with an underscore, which containers often have.
             Matcher named = UNDERSCORED.matcher(uri.getRawAuthority());
             String host = named.matches() ? named.group(1) : uri.getHost();
             int given = named.matches() && named.group(2) != null ? Integer.parseInt(named.group(2)) : uri.getPort();
@@ -64,7 +64,7 @@ public record Endpoint(boolean ssl, String host, int port, String prefix) {
                         + "\"" + (text.contains("@") ? "; authenticate with a token, not a password" : ""));
     }
 
-    /** Without the parts of a URL where people put passwords and tokens. */
+    /** Masks the parts of a URL in which people put passwords and tokens. */
     public static String withoutSecrets(String text) {
         return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).+", "$1***");
     }

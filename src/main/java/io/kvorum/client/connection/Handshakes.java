@@ -16,24 +16,27 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** Says why a TLS handshake failed, and what mends it. */
+/** Explanations of why a TLS handshake failed, and how to fix it. */
 public final class Handshakes {
-    /** The JDK has no type for this. */
+    /** Matches the message about a wrong host name, for which the JDK has no exception type. */
     private static final Pattern WRONG_NAME = Pattern.compile("No (subject alternative|name matching)");
 
     private Handshakes() {}
 
-    /** Whether TLS is to blame. */
+    /** Whether the failure was caused by TLS. */
     public static boolean failed(Throwable failure) {
         return has(failure, SSLException.class);
     }
 
-    /** With TLS 1.3 a client hears this only after it has sent its request, of which the node has read nothing. */
+    /**
+     * Whether the node rejected the client's certificate. With TLS 1.3 the client learns that only after sending its
+     * request, but the node has read none of the request.
+     */
     public static boolean refusedOurCertificate(Throwable failure) {
         return HandshakeFailures.isCertificateAlert(failure);
     }
 
-    /** The end of a sentence about the endpoint. */
+    /** Explains a TLS failure, as the end of a sentence about the endpoint. */
     public static String explain(Endpoint endpoint, Throwable failure) {
         if (has(failure, NotSslRecordException.class)) {
             return "the port does not speak TLS. Use http://, or set tls.mode on the node";
@@ -64,7 +67,10 @@ public final class Handshakes {
         return "the TLS handshake failed. Check that the port speaks TLS 1.2 or 1.3, or use http://. Cause: " + reason;
     }
 
-    /** The JDK silently keeps back a certificate whose authority the node did not ask for. The node then says that nobody called. */
+    /**
+     * Adds advice about client certificates to an authentication failure. The JDK silently withholds a certificate
+     * whose authority the node did not ask for, and the node then reports missing credentials.
+     */
     public static KvClientException explainRefusal(KvClientException refusal, Credentials credentials) {
         if (refusal.status() != FailureCode.UNAUTHENTICATED.status() || credentials.certificate() == null) {
             return refusal;

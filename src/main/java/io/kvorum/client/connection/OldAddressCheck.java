@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Closes the connections of watches and long polls to an address that their name has left and that is silent. A pod that vanishes closes
- * nothing, and these requests would wait for long. An old address that still answers keeps them, because some name servers tell only a few
- * of their addresses at a time. Thread-safe.
+ * A periodic check that closes the connections of watches and long polls to an address that their host name no longer
+ * resolves to, and that does not respond. A pod that vanishes closes no connections, so these requests would wait for a
+ * long time. An old address that still responds keeps its connections, because some name servers return only a few of
+ * their addresses at a time. Thread-safe.
  */
 public final class OldAddressCheck {
     private static final long INTERVAL_MILLIS = 1000;
@@ -28,7 +29,7 @@ public final class OldAddressCheck {
 
     private record Server(Endpoint endpoint, SocketAddress address) {}
 
-    /** @param askHealth fails when nobody answers at the address */
+    /** Creates the check. {@code askHealth} probes an address, and fails if there is no response. */
     public OldAddressCheck(
             Vertx vertx, AddressCache addresses, BiFunction<Endpoint, SocketAddress, Future<?>> askHealth) {
         this.vertx = vertx;
@@ -41,7 +42,7 @@ public final class OldAddressCheck {
         Server server = new Server(endpoint, address);
         synchronized (this) {
             if (open.putIfAbsent(server, new HashSet<>()) == null) {
-                // The timers of the caller's context would end with its verticle.
+                // Timers on the caller's context would be cancelled with its verticle.
                 Context own = VertxContexts.create(vertx);
                 own.runOnContext(now -> checkLater(server));
             }

@@ -4,12 +4,19 @@ import io.kvorum.runtime.NamedFile;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** A bearer token that is fit for a header. Netty would quote an unfit one in its exception. */
+/**
+ * A bearer token that is valid in an HTTP header. It is checked here because Netty would quote an invalid token in its
+ * exception.
+ */
 public record Token(String secret) implements Supplier<String> {
-    /** Half of what a node takes of headers. */
+    /** Half of a node's header limit. */
     private static final int LONGEST = 8 * 1024;
 
-    /** @throws IllegalArgumentException when it is none; white space around it is dropped */
+    /**
+     * Strips surrounding white space and validates the token.
+     *
+     * @throws IllegalArgumentException if the token is invalid
+     */
     public Token {
         secret = secret == null ? "" : secret.strip();
         String flaw = flaw(secret);
@@ -19,9 +26,9 @@ public record Token(String secret) implements Supplier<String> {
     }
 
     /**
-     * Blocks while it reads the file.
+     * Reads a token from a file, and blocks meanwhile.
      *
-     * @throws IllegalArgumentException when it holds no token
+     * @throws IllegalArgumentException if the file holds no valid token
      */
     static Token read(Path path) {
         NamedFile file = NamedFile.secret("The client's token file", path.toString());
@@ -33,7 +40,7 @@ public record Token(String secret) implements Supplier<String> {
         return new Token(secret);
     }
 
-    /** The end of a sentence about the token; null when it is fit. */
+    /** Returns what is wrong with the token, as the end of a sentence, or null if it is valid. */
     private static String flaw(String secret) {
         if (secret.isEmpty()) {
             return "is empty; expected a token from \"kvorum token create\", or a JWT";
