@@ -27,12 +27,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Turns answer JSON into results and problem JSON into exceptions, the same for every transport. Members it does not
- * know are ignored: a newer server may send more. What lacks a member it needs, or has one of a wrong type, throws some
+ * The conversion of JSON responses into results, and of problem documents into exceptions, for every transport. Unknown
+ * members are ignored, because a newer server may send more. A missing member or one of the wrong type causes some
  * {@link RuntimeException}, and the transport decides what that means for the request.
  */
 public final class Answers {
-    /** The header of a list that shows only what the account may read. The option of the same name is about replicas. */
+    /**
+     * The header that marks a list as narrowed to what the account may read. The request option {@code partial} is
+     * unrelated, and concerns replicas.
+     */
     public static final String NARROWED_BY_RIGHTS = "X-Kvorum-Partial";
 
     public static final String ETAG = "etag";
@@ -43,7 +46,7 @@ public final class Answers {
     /**
      * Reads the response to a get.
      *
-     * @param documents those of this answer
+     * @param documents the JSON documents in this response
      */
     public static GetResult get(JsonObject answer, Documents documents) {
         List<SiblingView> siblings = siblings(answer, documents);
@@ -53,7 +56,7 @@ public final class Answers {
         return read(required(answer, "key"), siblings, answer);
     }
 
-    /** The key has no value; the answer may still carry the context of a remembered delete. */
+    /** Reads the response for a key that has no value. The response may still carry the context of a tombstone. */
     public static GetResult absent(String key, JsonObject answer) {
         return read(key, List.of(), answer);
     }
@@ -72,7 +75,7 @@ public final class Answers {
     /**
      * Reads the response to a put.
      *
-     * @param documents those of this answer
+     * @param documents the JSON documents in this response
      */
     public static PutResult put(JsonObject answer, Documents documents) {
         return new PutResult(
@@ -102,7 +105,7 @@ public final class Answers {
     /**
      * Reads one page of a list.
      *
-     * @param documents those of this answer
+     * @param documents the JSON documents in this response
      */
     public static KeyPage page(JsonObject answer, Documents documents) {
         JsonArray listed = answer.getJsonArray("keys");
@@ -127,13 +130,16 @@ public final class Answers {
                 json);
     }
 
-    /** When the value of an answer ends; null when it lasts. */
+    /** Returns when the value in a response expires, or null if it never does. */
     public static Instant expires(JsonObject answer) {
         String expires = text(answer, EXPIRES);
         return expires == null ? null : Instant.parse(expires);
     }
 
-    /** A deep copy in the order of the members, which {@link JsonObject#copy} keeps only for its own kind of map. */
+    /**
+     * Returns a deep copy that keeps the order of the members, which {@link JsonObject#copy} does only for its own kind
+     * of map.
+     */
     public static JsonObject copy(JsonObject answer) {
         return new JsonObject(new LinkedHashMap<>(answer.getMap())).copy();
     }
@@ -142,19 +148,21 @@ public final class Answers {
         return textOr(answer, ETAG, null);
     }
 
-    /** A list that was not asked for values tells only how many bytes each sibling has. */
+    /** Whether a list entry includes values. A list that was not asked for them gives only the size of each sibling. */
     private static boolean holdsValues(JsonObject entry) {
         return hasValue(entry)
                 || entry.getJsonArray("siblings", new JsonArray()).stream()
                         .anyMatch(sibling -> hasValue((JsonObject) sibling));
     }
 
-    /** Whether a node wrote this problem document. The errors of gateways have members such as {@code code} too. */
+    /**
+     * Whether a node wrote this problem document. The errors of API gateways also have members such as {@code code}.
+     */
     public static boolean isOwn(JsonObject problem) {
         return textOr(problem, "type", "").startsWith("urn:kvorum:problem:");
     }
 
-    /** False if the node says that no further attempt can find out the outcome of a write. */
+    /** Returns false if the node says that no further attempt can determine the outcome of a write. */
     public static boolean isRepeatable(JsonObject problem) {
         return !Boolean.FALSE.equals(problem.getValue(Attempt.REPEATABLE));
     }
@@ -164,12 +172,13 @@ public final class Answers {
     }
 
     /**
-     * The exception for a problem document. Whatever it holds there is one; members of a wrong type count as absent.
+     * Converts a problem document into an exception. This works for any content, because members of the wrong type
+     * count as absent.
      *
-     * @param problem an empty object when the answer was none
-     * @param status of the answer, for problems that do not repeat it
+     * @param problem an empty object if the response was not a problem document
+     * @param status the status of the response, for problems that do not repeat it
      * @param write whether something may have been applied
-     * @param requestId for problems that do not carry it; may be null
+     * @param requestId the id for problems that do not carry one; may be null
      */
     public static KvClientException failure(JsonObject problem, int status, boolean write, String requestId) {
         String code = textOr(problem, "code", "");
@@ -195,7 +204,7 @@ public final class Answers {
                 : Exceptions.rejected(failure);
     }
 
-    /** The member {@code value}; null unless it is a whole number of 64 bits. */
+    /** Returns the member {@code value} if it is a 64-bit integer, and null otherwise. */
     private static Long number(JsonObject json) {
         Object value = json.getValue("value");
         return value instanceof Integer || value instanceof Long ? Long.valueOf(((Number) value).longValue()) : null;
@@ -214,8 +223,8 @@ public final class Answers {
     }
 
     /**
-     * A server error is definite only when the answer or its known code says so: a proxy's bare 502 or 503 may hide a
-     * write that arrived.
+     * Determines whether a failed write was applied. A server error is definite only if the response or its known code
+     * says so, because a proxy's bare 502 or 503 may hide a write that arrived.
      */
     private static Outcome outcome(JsonObject problem, String code, int status) {
         String said = textOr(problem, "outcome", "");
@@ -290,7 +299,10 @@ public final class Answers {
         return value;
     }
 
-    /** The member's text, null when absent. {@code JsonObject.getString} would make texts of anything. */
+    /**
+     * Returns a string member, or null if it is absent. Unlike {@code JsonObject.getString}, this throws for other
+     * types.
+     */
     public static String text(JsonObject json, String member) {
         return (String) json.getValue(member);
     }

@@ -11,12 +11,18 @@ import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A call as an item of a {@code SharedBatch}. Unlike {@link Messages}, this keeps a JSON document as it is spelt. */
+/**
+ * The JSON form of a call as an item of a {@code SharedBatch}. Unlike {@link Messages}, it keeps a JSON document
+ * exactly as it is spelled.
+ */
 public final class BatchItems {
-    /** About what the id and window of a write take. */
+    /** The approximate size of the fields that identify a write's attempt, such as its id and window. */
     private static final int ID_BYTES = 160;
 
-    /** Four still share a batch. A larger value gains little there, and would delay the other items. */
+    /**
+     * The maximum size of an item, at which four still share a batch. A larger value gains little from batching, and
+     * would delay the other items.
+     */
     private static final int MAX_BYTES = 16 * 1024;
 
     private static final int ENVELOPE = 40;
@@ -27,33 +33,36 @@ public final class BatchItems {
 
     private BatchItems() {}
 
-    /** Whether it is small, and a node does with the item exactly what it does with the single request. */
+    /** Whether a request can be batched: it is small, and a node treats the item exactly like the single request. */
     public static boolean fits(KvRequest request) {
         boolean mayBeUnchanged =
                 request.operation() == Operation.GET && request.written().containsKey(RequestFields.IF_NONE_MATCH);
         return !mayBeUnchanged && size(request) <= MAX_BYTES && (request.value() == null || isValid(request.value()));
     }
 
-    /** The constructor of a value checks nothing, and a broken document would spoil the items around it. */
+    /**
+     * Validates a value, because its constructor checks nothing, and a malformed document would corrupt the items
+     * around it.
+     */
     private static boolean isValid(Value value) {
         return value.isJson()
                 ? Requests.isPlainDocument(value)
                 : value.contentType() == null || RequestRules.isContentType(value.contentType());
     }
 
-    /** Roughly, in bytes. */
+    /** Returns the approximate size of a request in bytes. */
     public static int size(KvRequest request) {
         return request.key().length()
                 + (request.value() == null ? 0 : request.value().bytes().length);
     }
 
-    /** As {@link #size}, with the fields of an attempt, which often outweigh key and value. */
+    /** Like {@link #size}, but includes the fields of an attempt, which often outweigh the key and value. */
     public static int sizeWithId(KvRequest request) {
         return size(request) + (request.operation().isWrite() ? ID_BYTES : 0);
     }
 
     /**
-     * Renders one attempt of a request as an item.
+     * Serializes one attempt of a request as an item.
      *
      * @param timeoutMs the node's deadline; null for its default
      */
@@ -81,7 +90,10 @@ public final class BatchItems {
         return json.toBytes();
     }
 
-    /** Most writes have no other options, and are spared the map of {@link KvRequest#written}. */
+    /**
+     * Writes the attempt's fields directly. Most writes have no other options, so this saves building the map of
+     * {@link KvRequest#written}.
+     */
     private static void putAttempt(FastJson json, RequestOptions attempt) {
         for (RequestField<?> field : ATTEMPT_FIELDS) {
             Object said = attempt.get(field);

@@ -9,16 +9,16 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Cuts the JSON array that answers a batch into its results, while it arrives in pieces. The answer is an array because a line cannot
- * hold a document with line breaks as it was spelt.
+ * An incremental parser that splits the JSON array in a batch response into its results. The response is an array
+ * because line-delimited JSON cannot preserve the line breaks in a document.
  */
 public final class BatchResults {
-    /** What a node puts first in a result when it answers in any order. */
+    /** The start of each result from a node that returns results in any order. */
     private static final byte[] ITEM = "{\"item\":".getBytes(StandardCharsets.US_ASCII);
 
     private static final byte[] OK = "\"status\":200,".getBytes(StandardCharsets.US_ASCII);
 
-    /** So much of a result is kept even if it is too long, to tell whose it is. */
+    /** This much of a result is kept even if it is too long, to find out which item it belongs to. */
     private static final int HEAD_BYTES = 64;
 
     private static final int MAX_DIGITS = 9;
@@ -33,21 +33,22 @@ public final class BatchResults {
     private boolean escaped;
 
     /**
-     * One result.
+     * The result of one item.
      *
-     * @param item the number of its item, from 1 on; 0 when the node does not say it
-     * @param isOk whether its status is 200. The body then lacks that member, as the answer to a single request does
-     * @param body without the member {@code item}; null when it is too long
+     * @param item the number of the item, starting at 1; 0 if the node does not send it
+     * @param isOk whether the status is 200. The body then lacks the {@code status} member, like the response to a
+     *     single request
+     * @param body the result without the {@code item} member; null if it is too long
      */
     public record Result(int item, boolean isOk, Buffer body) {}
 
-    /** @param maxBytes of one result */
+    /** Creates a parser for results of at most {@code maxBytes} each. */
     public BatchResults(int maxBytes, Consumer<Result> reader) {
         this.maxBytes = maxBytes;
         this.reader = reader;
     }
 
-    /** Tells the reader of each result that this piece completes. */
+    /** Parses a chunk of the response, and passes each result that it completes to the reader. */
     public void add(byte[] piece) {
         int from = 0;
         for (int at = 0; at < piece.length; at++) {
@@ -77,7 +78,7 @@ public final class BatchResults {
         length += to - from;
     }
 
-    /** The result that ends with this part of a piece. Most begin in the same piece. */
+    /** Returns the result that ends with this part of a chunk. Most results also begin in the same chunk. */
     private byte[] whole(byte[] piece, int from, int to) {
         if (length == 0) {
             length = (long) to - from;
@@ -91,7 +92,7 @@ public final class BatchResults {
 
     private Result cut(byte[] json) {
         int item = 0;
-        // The body begins with the byte before this one, which becomes its brace.
+        // The index of the first remaining member. The byte before it is overwritten with the body's opening brace.
         int members = 1;
         if (ByteScan.hasAt(json, 0, ITEM)) {
             int at = ITEM.length;

@@ -4,11 +4,14 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.request.ETags;
 import java.util.function.Function;
 
-/** The conditions of writes, as options hold them and nodes read them. */
+/** The validation and formatting of ETag conditions, as options hold them and nodes read them. */
 public final class Conditions {
     private Conditions() {}
 
-    /** The read of an absent key has no ETag. A write that is given that null must not lose its condition. */
+    /**
+     * Rejects a null ETag. Reading an absent key yields a null ETag, and a write that is given it must not silently
+     * lose its condition.
+     */
     public static String required(String etag) {
         if (etag == null) {
             throw new IllegalArgumentException("The ETag is null, which usually means that the key has no value; use"
@@ -18,9 +21,9 @@ public final class Conditions {
     }
 
     /**
-     * The condition as a header has it; null for null.
+     * Returns the condition in the form of a header, or null for null.
      *
-     * @throws IllegalArgumentException when it is malformed
+     * @throws IllegalArgumentException if the condition is malformed
      */
     public static String spelt(String text, Function<String, ETags> parser) {
         try {
@@ -30,7 +33,10 @@ public final class Conditions {
         }
     }
 
-    /** The tag in the {@code ETag} header of an answer; null when the header is null or holds no single tag. */
+    /**
+     * Returns the tag in a response's {@code ETag} header, or null if the header is null or does not hold exactly one
+     * tag.
+     */
     public static String etagOf(String header) {
         try {
             ETags named = header == null ? ETags.ANY : ETags.ofIfMatch(header);

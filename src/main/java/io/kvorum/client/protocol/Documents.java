@@ -7,29 +7,31 @@ import io.vertx.core.json.Json;
 import java.util.Iterator;
 
 /**
- * The JSON documents among the values of one answer, in their order. A {@code JsonObject} rounds numbers and forgets how they were
- * spelt; the bytes of the answer have not.
+ * The JSON documents among the values of one response, in order. They are taken from the response's bytes, because a
+ * {@code JsonObject} rounds numbers and loses their spelling.
  */
 public final class Documents {
     private final Buffer answer;
-    /** Those that nobody has asked for yet; null before the first is wanted, for most answers have none. */
+    /**
+     * The documents that have not been returned yet. Null until the first is needed, because most responses have none.
+     */
     private Iterator<byte[]> left;
 
     private Documents(Buffer answer) {
         this.answer = answer;
     }
 
-    /** Those of an answer that came as bytes. */
+    /** Returns the documents of a response that arrived as bytes. */
     public static Documents spelt(Buffer answer) {
         return new Documents(answer);
     }
 
-    /** Those of an answer that came as objects. */
+    /** Returns the documents of a response that arrived as objects. */
     public static Documents parsed() {
         return new Documents(null);
     }
 
-    /** @param found the next one, as the parsed answer has it */
+    /** Returns the next document. {@code found} is the same document in the parsed response. */
     Value next(Object found) {
         if (answer == null) {
             return new Value(Json.encodeToBuffer(found).getBytes(), null, true);

@@ -69,7 +69,7 @@ public final class Exceptions {
         return constructors().unknownOutcome().apply(failure);
     }
 
-    /** The refusal of a retry as the failure of its call, which an earlier attempt has left in doubt. */
+    /** Converts the refusal of a retry into the failure of its call, which an earlier attempt has left in doubt. */
     public static UnknownOutcomeException afterSentWrite(KvClientException refusal) {
         return unknownOutcome(Failure.ofSentWrite("A retry was rejected: " + refusal.detail())
                 .from(refusal.requestId().orElse(null))

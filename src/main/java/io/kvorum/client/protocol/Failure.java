@@ -4,21 +4,21 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.failure.FailureCode;
 
 /**
- * What every {@link KvClientException} tells.
+ * The details that every {@link KvClientException} carries.
  *
- * @param code the stable code, possibly one that this client does not know; empty when the answer had none
- * @param status the HTTP status, 0 when nobody answered
+ * @param code the stable code, which this client may not know; empty if the response had none
+ * @param status the HTTP status, or 0 if there was no response
  * @param detail one or two sentences
- * @param requestId null when none is known
- * @param cause null when the failure is an answer
- * @param why the detail without what {@link #ofSentWrite} says about the write
+ * @param requestId null if none is known
+ * @param cause null if the failure is a response
+ * @param why the detail without the sentence about the write that {@link #ofSentWrite} adds
  */
 public record Failure(String code, int status, String detail, String requestId, Throwable cause, String why) {
     public Failure(String code, int status, String detail, String requestId, Throwable cause) {
         this(code, status, detail, requestId, cause, detail);
     }
 
-    /** A failure the client found itself. */
+    /** Creates a failure that the client has detected itself. */
     public static Failure of(FailureCode code, String detail) {
         return new Failure(code.code(), 0, detail, null, null);
     }

@@ -5,17 +5,17 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.json.fast.Utf8;
 import java.nio.charset.StandardCharsets;
 
-/** Keys on their way into a URI. */
+/** The validation of keys, and their encoding in a URI. */
 public final class Keys {
     private static final char[] HEX = "0123456789ABCDEF".toCharArray();
 
     private Keys() {}
 
     /**
-     * The key as one path segment that no proxy, library or router can read otherwise: every byte but
-     * {@code A-Z a-z 0-9 _ ~ -} is encoded, also the dot, so that a key {@code ..} never climbs.
+     * Encodes a key as one path segment that no proxy, library or router can misread. Every byte except {@code A-Z a-z
+     * 0-9 _ ~ -} is encoded. That includes the dot, so that the key {@code ..} never refers to a parent path.
      *
-     * @throws RejectedException when the key is empty or no UTF-8 can carry it
+     * @throws RejectedException if the key is empty or cannot be encoded in UTF-8
      */
     public static String encode(String key) {
         checkNotEmpty(key);
@@ -23,9 +23,9 @@ public final class Keys {
     }
 
     /**
-     * The beginning of a key, which may be empty, encoded likewise.
+     * Like {@link #encode}, for a prefix, which may be empty.
      *
-     * @throws RejectedException when no UTF-8 can carry it
+     * @throws RejectedException if the prefix cannot be encoded in UTF-8
      */
     public static String encodeAny(String key) {
         checkAny(key);
@@ -43,7 +43,7 @@ public final class Keys {
     /**
      * Checks a key.
      *
-     * @throws RejectedException when the key is empty or no UTF-8 can carry it
+     * @throws RejectedException if the key is empty or cannot be encoded in UTF-8
      */
     public static void check(String key) {
         checkNotEmpty(key);
@@ -53,7 +53,7 @@ public final class Keys {
     /**
      * Checks a key or a prefix, which may be empty.
      *
-     * @throws RejectedException when no UTF-8 can carry the beginning of a key
+     * @throws RejectedException if the text cannot be encoded in UTF-8
      */
     public static void checkAny(String key) {
         try {

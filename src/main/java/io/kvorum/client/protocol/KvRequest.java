@@ -21,13 +21,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * One request, whichever transport carries it. Here alone the public options become {@link RequestOptions}; {@code HttpRequests} and
- * {@link Messages} render those. Contexts, quorums, conditions and moments stay the caller's text: the node judges them, and it may be
- * of another version than this client.
+ * One request, independent of its transport. This is the only place where the public options become
+ * {@link RequestOptions}, which {@code HttpRequests} and {@link Messages} then serialize. Contexts, quorums, conditions
+ * and instants stay as the caller's text, because the node validates them and may run another version than this client.
  *
  * @param key null for a list
- * @param value null unless it is a put
- * @param timeout null for the default. It is not among the options, because each attempt tells the node only what is left of it
+ * @param value null unless the request is a put
+ * @param timeout null for the default. It is not among the options, because each attempt tells the node only the time
+ *     that is left
  */
 public record KvRequest(Operation operation, String key, Value value, RequestOptions options, Duration timeout) {
     public static KvRequest get(String key, GetOptions get) {
@@ -87,7 +88,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
     /**
      * Creates the request for one page of a list.
      *
-     * @throws RejectedException when no UTF-8 can carry the prefix, the delimiter, or a key to begin at or after
+     * @throws RejectedException if the prefix, the delimiter or a start key cannot be encoded in UTF-8
      */
     public static KvRequest list(ListOptions list) {
         Keys.checkAny(list.prefix());
@@ -114,18 +115,20 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
         return list(ListOptions.of(prefix)).and(RequestOptions.NONE.with(RequestFields.COUNT, true));
     }
 
-    /** A page with values. Its limit is sent even when it is below 1, which the node then refuses. */
+    /**
+     * Creates the request for a page with values. The limit is sent even if it is below 1, which the node then rejects.
+     */
     public static KvRequest page(String prefix, String after, long limit, QuorumLevel r, boolean partial) {
         return list(ListOptions.of(prefix).after(after).values(true).partial(partial))
                 .and(RequestOptions.NONE.with(RequestFields.LIMIT, limit).withText(RequestFields.R, r));
     }
 
-    /** Whether it is a get or a take, to which "no value" is an answer and no failure. */
+    /** Whether the request is a get or a take, for which an absent value is a result and not a failure. */
     public boolean findsValue() {
         return operation == Operation.GET || options.has(RequestFields.TAKE);
     }
 
-    /** Whether it is a conditional write, an add or a take. */
+    /** Whether the request needs a Paxos round because it is a conditional write, an add or a take. */
     public boolean needsRound() {
         return operation.isWrite()
                 && (options.says(RequestFields.IF_MATCH)
@@ -134,7 +137,7 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
                         || options.has(RequestFields.TAKE));
     }
 
-    /** For a write. */
+    /** Classifies a write for the rules on retries. */
     public WriteKind kind() {
         boolean plain = !needsRound();
         return new WriteKind(
@@ -148,9 +151,9 @@ public record KvRequest(Operation operation, String key, Value value, RequestOpt
     }
 
     /**
-     * The options as a node is to read them.
+     * Returns the options in the form in which they are sent to a node.
      *
-     * @throws RejectedException when the context cannot be one and could not travel as a header
+     * @throws RejectedException if the context is malformed and could not be sent as a header
      */
     public Map<RequestField<?>, Object> written() {
         Map<RequestField<?>, Object> written = options.written(key);

@@ -8,19 +8,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The members of a valid answer, which is parsed only when one is wanted beyond those that results ask for. Thread-safe. */
+/**
+ * The members of a valid response, as a map that parses the response on demand. The members that results themselves
+ * read are available without parsing. Thread-safe.
+ */
 public final class LazyAnswer extends AbstractMap<String, Object> {
     private final Supplier<JsonObject> parser;
     private final String etag;
     private final String expires;
 
-    /** Null until it is wanted. */
+    /** Null until the response is first parsed. */
     private volatile Map<String, Object> parsed;
 
-    /**
-     * @param etag null when the answer has none
-     * @param expires null when the answer has none
-     */
+    /** Creates the map. {@code etag} and {@code expires} are null if the response lacks them. */
     public LazyAnswer(Supplier<JsonObject> parser, String etag, String expires) {
         this.parser = parser;
         this.etag = etag;
@@ -32,7 +32,7 @@ public final class LazyAnswer extends AbstractMap<String, Object> {
         return Answers.ETAG.equals(name) ? etag : Answers.EXPIRES.equals(name) ? expires : parsed().get(name);
     }
 
-    /** {@link KeyEntry#isPrefix} asks for {@code prefix}, which no answer about a key has. */
+    /** Avoids parsing when {@link KeyEntry#isPrefix} asks for {@code prefix}, which no response about a key has. */
     @Override
     public boolean containsKey(Object name) {
         return !RequestFields.PREFIX.name().equals(name) && parsed().containsKey(name);

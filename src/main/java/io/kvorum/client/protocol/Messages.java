@@ -6,14 +6,14 @@ import io.kvorum.request.RequestFields;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 
-/** A request as a JSON object: a message of the event bus, or an item of a batch. */
+/** The JSON form of a request, as an event bus message or an item of a batch. */
 public final class Messages {
     private Messages() {}
 
     /**
-     * Renders a request as a message.
+     * Converts a request to a message.
      *
-     * @throws RejectedException when something in it cannot be sent
+     * @throws RejectedException if part of the request cannot be sent
      */
     public static JsonObject of(KvRequest request) {
         JsonObject message = new JsonObject();
@@ -22,7 +22,7 @@ public final class Messages {
             message.put(RequestFields.KEY.name(), request.key());
         }
         Map<RequestField<?>, Object> options = request.written();
-        // Released clients send the context and the deadline before the value, and all other options behind it.
+        // Released clients send the context and the deadline before the value, and all other options after it.
         if (options.containsKey(RequestFields.CONTEXT)) {
             message.put(RequestFields.CONTEXT.name(), options.get(RequestFields.CONTEXT));
         }

@@ -9,11 +9,14 @@ import io.kvorum.version.Attributes;
 import io.kvorum.version.ContextToken;
 import io.vertx.core.buffer.Buffer;
 
-/** Makes the response to a put or delete that no node answered, and that a later write of the client has replaced. */
+/**
+ * The response that the client makes up for a put or delete that got none from a node, and that a later write of the
+ * client has replaced.
+ */
 public final class ReplacedWrites {
     private ReplacedWrites() {}
 
-    /** The body that a node sends for a repeat that was replaced at once. */
+    /** Returns the body that a node would send for a retried write that was replaced at once. */
     public static Buffer body(KvRequest request, RetryableWrite write) {
         WriteAnswer answer = write.succeedAsReplaced(request.value(), Attributes.NONE);
         String context = ContextToken.of(answer.versioned()).encode(request.key());

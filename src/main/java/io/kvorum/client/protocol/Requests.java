@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Supplier;
 
-/** What both transports do before anything is sent. */
+/** The checks and conversions that both transports apply before sending a request. */
 public final class Requests {
     public static final String BINARY = "application/octet-stream";
 
     private Requests() {}
 
-    /** Turns a refusal that the client itself throws while it builds a request into the future's failure. */
+    /** Turns a {@link KvClientException} that is thrown while a request is built into a failed future. */
     public static <T> Future<T> guarded(Supplier<Future<T>> request) {
         try {
             return request.get();
@@ -28,7 +28,7 @@ public final class Requests {
         }
     }
 
-    /** The members of a JSON body that carry a value. */
+    /** Returns the members of a JSON body that carry a value. */
     static JsonObject value(Value value) {
         if (value.isJson()) {
             byte[] member = ("{\"value\":" + value.asText() + "}").getBytes(StandardCharsets.UTF_8);
@@ -45,9 +45,9 @@ public final class Requests {
     }
 
     /**
-     * The type to store bytes with.
+     * Returns the content type with which to store the value's bytes.
      *
-     * @throws RejectedException when it cannot be a header
+     * @throws RejectedException if the type is not valid in a header
      */
     public static String contentType(Value value) {
         String type = value.contentType();
@@ -61,7 +61,10 @@ public final class Requests {
         return type;
     }
 
-    /** Whether a value that claims to be a document is certain to be one, without white space around it. A string is none. */
+    /**
+     * Whether a value marked as JSON is certain to be a valid document without surrounding white space. A JSON string
+     * does not count as a document.
+     */
     public static boolean isPlainDocument(Value value) {
         byte[] bytes = value.bytes();
         return value.contentType() == null && FastDocument.end(bytes, 0) == bytes.length && bytes[0] != '"';
@@ -72,8 +75,8 @@ public final class Requests {
     }
 
     /**
-     * The deadline to ask a node for when the caller waits this long: a tenth less, so that the node's answer, which
-     * says more than silence, arrives before the caller gives up.
+     * Returns the deadline to request from a node, given the caller's timeout. It is a tenth shorter, so that the
+     * node's response, which is more informative than a timeout, arrives before the caller gives up.
      */
     public static long nodeBudgetMillis(long callerMillis) {
         return Math.max(1, callerMillis - callerMillis / 10);
