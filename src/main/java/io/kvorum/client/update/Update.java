@@ -27,70 +27,85 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** One {@link KvClient#update(String, UnaryOperator, PutOptions) update}: reads, changes and writes until nobody comes between. */
+/**
+ * One {@link KvClient#update(String, UnaryOperator, PutOptions) update}: a compare-and-set loop that reads the key,
+ * applies the function and writes the result, until no other write intervenes.
+ */
 public final class Update {
     private static final Backoff BACKOFF =
             new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
 
-    /** How long the first turn may hold up others. It doubles when that was too short, so a slow function gets done too. */
+    /**
+     * How long the first turn may delay other updates. The time doubles whenever it was too short, so that a slow
+     * function finishes too.
+     */
     private static final long HOLD_MILLIS = 200;
 
-    /** A timeout may be longer than a timer can be. */
+    /** The maximum wait, because a timeout may be longer than a timer allows. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
 
     private final KvClient client;
     private final Turns turns;
     private final String key;
     private final Function<Value, Future<Value>> change;
-    /** Of each single request. */
+    /** The options of each individual request. */
     private final PutOptions options;
 
     private final Duration patience;
     private final long startNanos = HttpTransport.nanoTime();
     private final Promise<Value> result = Promise.promise();
 
-    // One attempt follows the other, and futures publish what it leaves.
+    // Attempts run one after another, and their futures safely publish the following fields.
     private long holdMillis = HOLD_MILLIS;
-    /** What the present attempt knows of the key; null before its read, and after a write that leaves a doubt. */
+    /**
+     * What the current attempt knows about the key; null before its read, and after a write that leaves the state
+     * uncertain.
+     */
     private State known;
 
     /**
-     * A key as a read or a write has found or left it.
+     * The state of a key, as a read found it or a write left it.
      *
-     * @param value null for none
-     * @param sentNanos when that request was sent; the state held at some moment after it
+     * @param value null if the key has no value
+     * @param sentNanos when that request was sent. The key had this state at some later moment
      */
     record State(Value value, String etag, Instant expires, long sentNanos) {}
 
-    /** Decides when an attempt may begin. */
+    /**
+     * The policy that decides when an attempt may begin. An attempt's time at the head of its key's queue is called its
+     * turn.
+     */
     public interface Turns {
-        /** For clients of an application's own making: every attempt begins at once. */
+        /** Lets every attempt begin at once. Used for an application's own implementations of the client. */
         Turns NONE = (key, waitMillis, holdMillis) -> Future.succeededFuture(left -> true);
 
         /**
-         * Fails with an {@link UnavailableException} when the turn does not come in time.
+         * Waits for a turn. Fails with an {@link UnavailableException} if the turn does not come in time.
          *
-         * @param holdMillis how long the turn may hold up others
+         * @param holdMillis how long the turn may delay other updates
          */
         Future<Turn> take(String key, long waitMillis, long holdMillis);
     }
 
     interface Turn {
-        /** As good as a read that this attempt made; null when it has to make one. */
+        /**
+         * Returns a state from the previous turn that is as good as a read by this attempt, or null if the attempt has
+         * to read the key.
+         */
         default State inherited() {
             return null;
         }
 
         /**
-         * Lets the next attempt begin.
+         * Ends the turn, so that the next attempt can begin.
          *
-         * @param left null when it is not known
-         * @return false when the turn had run out of time
+         * @param left the state in which this attempt left the key; null if it is unknown
+         * @return false if the turn had already run out of time
          */
         boolean end(State left);
     }
 
-    /** @param defaultTimeout what the client gives a request that names no time */
+    /** Creates an update. {@code defaultTimeout} is the client's timeout for requests that set none. */
     public Update(
             KvClient client,
             Turns turns,
@@ -107,8 +122,8 @@ public final class Update {
         this.key = key;
         this.change = change;
         this.patience = options.timeout() != null ? options.timeout() : defaultTimeout;
-        // A write that got only the last milliseconds would end with an unknown outcome. And nodes refuse very long
-        // deadlines.
+        // Requests are not limited to the time that is left, because a write that got only the last milliseconds would
+        // have an unknown outcome. Nor do they get a very long deadline, which nodes reject.
         this.options = options.timeout(patience.compareTo(defaultTimeout) < 0 ? patience : null);
     }
 
@@ -117,7 +132,11 @@ public final class Update {
         return result.future();
     }
 
-    /** @param previous the failure of the attempt before, which says more than that the time is over */
+    /**
+     * Queues an attempt.
+     *
+     * @param previous the failure of the previous attempt, which is more informative than a timeout in the queue
+     */
     private void queue(int number, Throwable previous) {
         turns.take(key, left().toMillis(), holdMillis)
                 .onComplete(turn -> attempt(number, turn), late -> result.fail(previous != null ? previous : late));
@@ -130,7 +149,7 @@ public final class Update {
 
     private void attempt(int number, Turn turn) {
         known = null;
-        // Inside of compose, so that the turn ends whatever is thrown.
+        // The work runs inside compose, so that the turn ends whatever is thrown.
         Future.succeededFuture(turn.inherited())
                 .compose(inherited -> inherited != null ? Future.succeededFuture(inherited) : read())
                 .compose(this::change)
@@ -154,7 +173,7 @@ public final class Update {
                         : new State(null, null, null, sentNanos));
     }
 
-    @SuppressWarnings("ReferenceEquality") // an equal value is written, because it may be meant to get a new end
+    @SuppressWarnings("ReferenceEquality") // an equal value is written, since it may be meant to get a new expiry
     private Future<Value> change(State before) {
         known = before;
         return change.apply(before.value())
@@ -186,7 +205,10 @@ public final class Update {
                 });
     }
 
-    /** The write is done, so nothing in its answer may fail the update. */
+    /**
+     * Returns the state that a put has left, or null if it is unknown. The write has succeeded, so nothing in its
+     * response may fail the update.
+     */
     private static State leftOrNull(Value written, PutResult put, long sentNanos) {
         try {
             return put.etag() != null && isStoredAsIs(written)
@@ -197,7 +219,10 @@ public final class Update {
         }
     }
 
-    /** Whether a read would return this very value. Bytes without a type get one, and a document loses the white space around it. */
+    /**
+     * Whether a read would return exactly this value. Bytes without a content type get one, and a document loses its
+     * surrounding white space.
+     */
     private static boolean isStoredAsIs(Value value) {
         String type = value.contentType();
         if (value.isJson()) {
@@ -216,7 +241,10 @@ public final class Update {
         }
     }
 
-    /** An application's own client may answer on a thread that is none of Vert.x. */
+    /**
+     * Waits on a Vert.x timer if possible. An application's own client may complete its futures on a thread outside
+     * Vert.x.
+     */
     private static Future<Void> pause(long millis) {
         Context context = Vertx.currentContext();
         return context != null

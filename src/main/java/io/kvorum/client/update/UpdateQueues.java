@@ -16,21 +16,24 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets one client's {@link Update}s of a key take turns, because of those that race all but one must begin again. Thread-safe.
+ * The per-key queues in which one client's {@link Update}s take turns. Without them, all but one of the concurrent
+ * updates to a key would have to start over. Thread-safe.
  *
  * <ol>
- *   <li>A turn only saves work. The condition of each write alone keeps updates atomic.
- *   <li>A turn that others wait for ends after its time, even if its update goes on. So a function that hangs, or that waits for
- *       another update of its key, delays the others but cannot block them.
- *   <li>A turn inherits the state that the one before has read or written only if that request was sent after the heir began to wait.
- *       The state then held during the heir's own call, as that of a linearizable read does.
- *   <li>A queue that never empties rests now and then. Another client needs time for a read and a write, and would never get it.
+ *   <li>Turns only save work. The condition of each write is what keeps updates atomic.
+ *   <li>If other updates are waiting, a turn ends after its time limit, even if its update continues. So a function
+ *       that hangs, or that waits for another update of its key, delays the others but cannot block them.
+ *   <li>A turn inherits the state that the previous turn read or wrote, but only if that request was sent after the
+ *       inheriting update began to wait. The key then had that state during the update's own call, which is what a
+ *       linearizable read guarantees.
+ *   <li>A queue that never empties pauses now and then. Otherwise another client would never get enough time for a read
+ *       and a write.
  * </ol>
  */
 public final class UpdateQueues implements Update.Turns {
     static final int MAX_WAITING = 10_000;
 
-    /** With the read that follows a rest, a key is then free for a quarter of the time. */
+    /** Counting the read that follows a pause, this leaves a key free for a quarter of the time. */
     static final int TURNS_BETWEEN_RESTS = 12;
 
     private static final int REST_IN_TURNS = 3;
@@ -38,7 +41,7 @@ public final class UpdateQueues implements Update.Turns {
 
     private final Vertx vertx;
 
-    // All state, also that of queues and tickets, is guarded by this.
+    // All state, including that of queues and tickets, is guarded by this.
     private final Map<String, Queue> queues = new HashMap<>();
     private int waiting;
 
@@ -46,10 +49,10 @@ public final class UpdateQueues implements Update.Turns {
         this.vertx = vertx;
     }
 
-    /** Exists while a key has a turn or rests. */
+    /** The queue of one key. It exists while an update has the turn, or during a pause. */
     private static final class Queue {
         private final Set<Ticket> waiters = new LinkedHashSet<>();
-        /** Null during a rest. */
+        /** The ticket that has the turn; null during a pause. */
         private Ticket holder;
 
         private int turns;
@@ -62,10 +65,10 @@ public final class UpdateQueues implements Update.Turns {
         private final long holdMillis;
         private final Promise<Update.Turn> granted = Promise.promise();
 
-        /** When it began to wait, and later when its turn began. */
+        /** When the ticket began to wait, and later when its turn began. */
         private long sinceNanos = HttpTransport.nanoTime();
 
-        /** Ends its wait, and later its turn; null for a turn that nobody waits for. */
+        /** The timer that ends the wait, and later the turn; null during a turn for which no other update waits. */
         private Timer timer;
 
         private Context context;
@@ -91,7 +94,7 @@ public final class UpdateQueues implements Update.Turns {
             return HttpTransport.nanoTime() - sinceNanos;
         }
 
-        /** Cancelling runs the timer's action, which then finds nothing to do. */
+        /** Cancelling also runs the timer's completion handler, which then finds nothing to do. */
         void cancelTimer() {
             Timer set = timer;
             timer = null;
@@ -181,7 +184,8 @@ public final class UpdateQueues implements Update.Turns {
         if (!queue.waiters.isEmpty()) {
             limitTurn(next);
         }
-        // On the caller's context, outside this lock, and without a stack that grows with the queue.
+        // The turn is granted on the caller's context, outside this lock, and without a stack that grows with the
+        // queue.
         next.context.runOnContext(now -> next.granted.complete(next));
     }
 }
