@@ -13,13 +13,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** Hands the events of a {@link WatchFailover} over as they are wanted. It asks for more only when all earlier ones are taken. */
+/**
+ * A stream that delivers the events of a {@link WatchFailover} with back pressure. It requests more events only when
+ * all earlier ones have been consumed.
+ */
 public final class BufferedWatchStream implements WatchStream, Closeable {
     private final Context context;
     private final WatchFailover source;
     private final Consumer<WatchStream> whenOver;
 
-    // All that follows belongs to the context.
+    // The following fields are confined to the context.
     private final Deque<WatchEvent> waiting = new ArrayDeque<>();
     private Handler<WatchEvent> handler;
     private Handler<Void> endHandler;
@@ -30,17 +33,17 @@ public final class BufferedWatchStream implements WatchStream, Closeable {
     private Throwable failure;
     private boolean told;
 
-    /** Volatile, so that no further event is handed over once another thread has closed the stream. */
+    /** Volatile, so that no further event is delivered once another thread has closed the stream. */
     private volatile boolean closed;
 
-    /** @param whenOver gets this stream when it has failed or was closed */
+    /** Creates a stream, which passes itself to {@code whenOver} when it has failed or been closed. */
     public BufferedWatchStream(Vertx vertx, WatchFailover source, Consumer<WatchStream> whenOver) {
         this.context = vertx.getOrCreateContext();
         this.source = source;
         this.whenOver = whenOver;
     }
 
-    /** Makes the stream end with the verticle or the Vert.x that it was made in, as its timers do. */
+    /** Makes the stream close with the verticle or Vert.x instance that created it, as its timers do. */
     void closeWithContext() {
         VertxContexts.addCloseHook(context, this);
     }
@@ -112,7 +115,7 @@ public final class BufferedWatchStream implements WatchStream, Closeable {
         return this;
     }
 
-    /** A handler may call any method meanwhile. */
+    /** Delivers events as far as there is demand. A handler may call any method of the stream meanwhile. */
     private void deliver() {
         if (delivering) {
             return;
@@ -133,7 +136,7 @@ public final class BufferedWatchStream implements WatchStream, Closeable {
         }
     }
 
-    /** What a handler throws is the context's affair and ends nothing here. */
+    /** Delivers one event. An exception from the handler is reported to the context, and does not end the stream. */
     private void hand(WatchEvent event) {
         if (demand != Long.MAX_VALUE) {
             demand--;
@@ -145,7 +148,7 @@ public final class BufferedWatchStream implements WatchStream, Closeable {
         }
     }
 
-    /** Whoever sets the handler late hears it all the same. */
+    /** Calls the end or exception handler once, even if the handler was set after the stream ended. */
     private <T> void tell(Handler<T> listener, T last) {
         if (listener != null && !told) {
             told = true;

@@ -27,7 +27,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** A watch at one endpoint, as server-sent events. The body is read only while somebody waits for events. */
+/**
+ * The connection of a watch to one endpoint, which streams server-sent events. The body is read only while the consumer
+ * is waiting for events.
+ */
 public final class HttpWatch implements WatchTransport.Connection {
     private static final String EVENTS = "text/event-stream";
     private static final int LONGEST_REFUSAL = 64 * 1024;
@@ -41,14 +44,14 @@ public final class HttpWatch implements WatchTransport.Connection {
 
     private Promise<Void> renewal;
     private HttpClientRequest request;
-    /** Null until the node has taken the watch. */
+    /** Null until the node has accepted the watch. */
     private HttpClientResponse stream;
 
     private List<WatchEvent> arrived = new ArrayList<>();
     private Promise<List<WatchEvent>> wanted;
     private long timer = -1;
     private Scheduler.Cancellable healthCheck = () -> {};
-    /** Why the connection is over. */
+    /** The reason why the connection has ended; null until then. */
     private KvClientException end;
 
     private HttpWatch(HttpTransport transport, Endpoint endpoint, WatchOptions options, Duration silence) {
@@ -62,14 +65,14 @@ public final class HttpWatch implements WatchTransport.Connection {
     /**
      * Returns the transport for watches over HTTP.
      *
-     * @param silence after which a stream counts as broken
+     * @param silence how long a stream may deliver nothing before it counts as broken
      */
     public static WatchTransport over(HttpTransport transport, Duration silence) {
         return new WatchTransport() {
             @Override
             public List<Node> nodes() {
                 transport.healthChecks().probeRested();
-                // Each is chosen when its turn comes, which may be days into the round.
+                // Each endpoint is chosen only when it is needed, which may be days after the round began.
                 List<Endpoint> untried = new ArrayList<>(transport.endpoints().inOrder());
                 return Collections.nCopies(untried.size(), options -> {
                     Endpoint best = transport.endpoints().inOrder(untried).get(0);
@@ -110,11 +113,16 @@ public final class HttpWatch implements WatchTransport.Connection {
         timer = transport.vertx().setTimer(patience.toMillis(), id -> silent(patience));
     }
 
-    /** @throws RejectedException when no UTF-8 can carry the key */
+    /**
+     * Builds the request that opens the watch.
+     *
+     * @throws RejectedException if the key cannot be encoded in UTF-8
+     */
     private RequestOptions question() {
         RequestOptions question = endpoint.newRequest()
                 .setConnectTimeout(transport.options().timeout().toMillis())
-                // Who asks for an event stream by name is taken for a browser, and gets refusals as events.
+                // A node treats a client that explicitly accepts an event stream as a browser, and sends it refusals as
+                // events.
                 .putHeader("Accept", "*/*");
         StringBuilder uri = new StringBuilder(endpoint.prefix()).append("/kv");
         if (options.exact()) {
@@ -275,7 +283,10 @@ public final class HttpWatch implements WatchTransport.Connection {
         }
     }
 
-    /** Events that came before the end are handed over before it. */
+    /**
+     * Completes the pending {@link #next}, if any. Events that arrived before the connection ended are delivered before
+     * the failure.
+     */
     private void handOver() {
         transport.vertx().cancelTimer(timer);
         Promise<List<WatchEvent>> next = wanted;

@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Reads the events of a watch from a body of type {@code text/event-stream} that comes in pieces. */
+/** An incremental parser for the {@code text/event-stream} body of a watch. */
 final class ServerSentEvents {
     private final int longest;
 
@@ -13,18 +13,18 @@ final class ServerSentEvents {
     private boolean afterReturn;
     private String name = "";
     private String id;
-    /** Null before the event's first line of data. */
+    /** Null before the event's first data line. */
     private Buffer data;
 
-    /** @param longest bytes that one event may have */
+    /** Creates a parser for events of at most {@code longest} bytes. */
     ServerSentEvents(int longest) {
         this.longest = longest;
     }
 
     /**
-     * Passes on the events that this piece completes.
+     * Parses a chunk of the body, and passes on the events that it completes.
      *
-     * @throws RuntimeException as {@link WatchAnswers#event} does, and when an event is too long
+     * @throws RuntimeException as {@link WatchAnswers#event} does, and if an event is too long
      */
     void add(Buffer piece, Consumer<WatchEvent> events) {
         int from = 0;

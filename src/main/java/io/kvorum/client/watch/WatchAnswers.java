@@ -15,11 +15,11 @@ import io.kvorum.failure.FailureCode;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
-/** Turns what nodes send to a watch into events and failures, the same for every transport. */
+/** The conversion of what nodes send to a watch into events and failures, for every transport. */
 public final class WatchAnswers {
     private WatchAnswers() {}
 
-    /** As {@link #event(String, JsonObject, String, Documents)}, for data that came as bytes. */
+    /** Like {@link #event(String, JsonObject, String, Documents)}, for data that arrived as bytes. */
     static WatchEvent event(String name, Buffer data, String id) {
         byte[] json = data.getBytes();
         KeyEntry plain = name.equals("put") ? FastAnswers.entryOrNull(json) : null;
@@ -29,9 +29,9 @@ public final class WatchAnswers {
     /**
      * Reads one event.
      *
-     * @param id null when none came with the event
-     * @return null for an event that only a newer client knows
-     * @throws KvClientException for the event {@code error}; some other {@link RuntimeException} when the event is malformed
+     * @param id null if the event has none
+     * @return null for an event type that only a newer client knows
+     * @throws KvClientException for an {@code error} event; another {@link RuntimeException} if the event is malformed
      */
     public static WatchEvent event(String name, JsonObject data, String id, Documents documents) {
         return switch (name) {
@@ -58,13 +58,16 @@ public final class WatchAnswers {
         return new WatchEvent(WatchEvent.Type.STALE, null, null, null, problem);
     }
 
-    /** A failure that the client found itself, and that another attempt may not meet. */
+    /** Creates a transient failure that the client has detected itself. */
     public static UnavailableException passing(String detail, Throwable cause) {
         return Exceptions.unavailable(
                 Failure.of(FailureCode.UNAVAILABLE, detail).because(cause));
     }
 
-    /** A node that is older than watch means to callers what a cluster in the middle of its upgrade means, so it has that code. */
+    /**
+     * Creates the failure for a node whose release has no watches. To callers that means the same as a cluster in the
+     * middle of an upgrade, so the failure has the same code.
+     */
     public static KvClientException tooOld(String node) {
         FailureCode code = FailureCode.LEVEL_NOT_REACHED;
         String detail = node + " runs a version that does not support watches or long polls. Upgrade all nodes to"

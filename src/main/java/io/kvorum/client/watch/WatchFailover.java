@@ -16,13 +16,16 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * One watch on its way from node to node, on one context. It tries the nodes in rounds, pauses between rounds, and resumes with the last
- * id that it has seen. Passing failures become {@code STALE} events.
+ * The reconnect loop of one watch. It tries the nodes in rounds, pauses between rounds, and resumes from the last event
+ * id that it has seen. Transient failures become {@code STALE} events. Confined to one context.
  */
 public final class WatchFailover {
     private static final Backoff PAUSES =
             new Backoff(100, 5_000, () -> ThreadLocalRandom.current().nextLong());
-    /** Half a minute of them. A node may need some of that time to load a large prefix. */
+    /**
+     * After this many {@code STALE} events in a row, or half a minute, the watch tries another node. A node may need
+     * some of that time to load a large prefix.
+     */
     private static final int MAX_STALE_IN_A_ROW = 6;
 
     private final Vertx vertx;
@@ -30,7 +33,7 @@ public final class WatchFailover {
     private final Deque<WatchTransport.Node> left = new ArrayDeque<>();
 
     private WatchOptions options;
-    /** Null between two nodes. */
+    /** Null while the watch is not connected to a node. */
     private WatchTransport.Connection connection;
 
     private long startNanos;
@@ -40,7 +43,10 @@ public final class WatchFailover {
     private boolean begun;
     private boolean tokenRenewed;
     private boolean closed;
-    /** What a watch that never begins fails with. A node's refusal says more than that another was not reached. */
+    /**
+     * The failure to report if the watch never begins. A node's refusal is preferred, because it is more informative
+     * than a failure to reach another node.
+     */
     private KvClientException problem;
 
     public WatchFailover(Vertx vertx, WatchTransport transport, WatchOptions options) {
@@ -49,7 +55,10 @@ public final class WatchFailover {
         this.options = options;
     }
 
-    /** The next events, perhaps none. One call at a time. Fails only with a lasting failure. */
+    /**
+     * Returns the next events, possibly none. Only one call may be pending at a time. Fails only with a permanent
+     * failure.
+     */
     Future<List<WatchEvent>> next() {
         if (connection != null) {
             return read();
@@ -120,7 +129,7 @@ public final class WatchFailover {
             return Future.failedFuture(cause);
         }
         if (staleInARow > 0) {
-            // The node has said why it hangs up, which tells more than that it did.
+            // The node has already said why it disconnects, which is more informative than the disconnect itself.
             return Future.succeededFuture(List.of());
         }
         if (problem == null || problem.status() == 0 || failure.status() != 0) {
@@ -131,12 +140,13 @@ public final class WatchFailover {
 
     private boolean mayPass(KvClientException failure) {
         if (failure.codeText().equals(FailureCode.UNAUTHENTICATED.code()) && !tokenRenewed) {
-            // A watch outlives its token. Only the refusal of a fresh one is final.
+            // A watch outlives its token, so only the rejection of a fresh token is final.
             tokenRenewed = true;
             return transport.renewToken();
         }
         if (failure.codeText().equals(FailureCode.LEVEL_NOT_REACHED.code())) {
-            // A cluster that has served the watch has the level, so this node has yet to learn that.
+            // A cluster that has already served the watch has reached the level, so this node just has yet to learn of
+            // it.
             return begun;
         }
         return failure.retryable() || failure.status() == FailureCode.TOO_MANY_FAILED_LOGINS.status();
@@ -150,7 +160,7 @@ public final class WatchFailover {
         }
     }
 
-    /** A pending {@link #next} may never complete. */
+    /** Ends the watch. A pending {@link #next} may never complete. */
     void close() {
         closed = true;
         vertx.cancelTimer(pauseTimer);

@@ -8,34 +8,40 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** What a watch needs of HTTP or of the event bus. */
+/** The port through which a watch reaches nodes, over HTTP or the event bus. */
 public interface WatchTransport {
-    /** Three times as long as a node takes from one {@code synced} or {@code stale} to the next. */
+    /**
+     * How long a connection may deliver nothing: three times the interval at which a node sends {@code synced} or
+     * {@code stale}.
+     */
     Duration SILENCE = Duration.ofSeconds(15);
 
-    /** The nodes to try, the most promising first. */
+    /** Returns the nodes to try, best first. */
     List<Node> nodes();
 
-    /** A node has refused the token. Returns whether the next connection may bring another. */
+    /**
+     * Records that a node has rejected the access token, and returns whether the next connection may have a different
+     * one.
+     */
     boolean renewToken();
 
-    /** One place that serves watches. */
+    /** A node or endpoint that serves watches. */
     interface Node {
-        /** Sends nothing before the connection's first {@link Connection#next}. */
+        /** Creates a connection, which sends nothing before its first {@link Connection#next}. */
         Connection connection(WatchOptions options);
     }
 
-    /** A watch at one node. It belongs to the context of its first call. */
+    /** The connection of a watch to one node. It is confined to the context of its first call. */
     interface Connection {
         /**
-         * The next events, perhaps none. One call at a time.
+         * Returns the next events, possibly none. Only one call may be pending at a time.
          *
-         * @return fails with a {@link KvClientException} when the connection is over, also after too long a silence. An {@link
-         *     UnavailableException} is passing
+         * @return fails with a {@link KvClientException} when the connection has ended or has delivered nothing for too
+         *     long. An {@link UnavailableException} is transient
          */
         Future<List<WatchEvent>> next();
 
-        /** Frees the node of the watch. A pending {@link #next} may never complete. */
+        /** Ends the watch at the node. A pending {@link #next} may never complete. */
         void close();
     }
 }

@@ -6,17 +6,17 @@ import io.vertx.core.Vertx;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The open watches of one client, which end with it. Thread-safe. */
+/** The open watches of one client, which are closed with the client. Thread-safe. */
 public final class Watches {
     private final Set<WatchStream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** After {@link #close} the stream has ended from the start. */
+    /** Opens a watch. After {@link #close}, the stream is returned already closed. */
     public WatchStream open(Vertx vertx, WatchTransport transport, WatchOptions options) {
         BufferedWatchStream stream =
                 new BufferedWatchStream(vertx, new WatchFailover(vertx, transport, options), open::remove);
         stream.closeWithContext();
-        // In this order, either close() sees the stream or the stream sees that it is too late.
+        // In this order, either close() sees the stream or this method sees that the client is closed.
         open.add(stream);
         if (closed) {
             stream.close();
