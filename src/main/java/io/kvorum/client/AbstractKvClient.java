@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** What {@link KvClient} does on every transport. A subclass sends a {@link KvRequest} and unwraps the answer. */
+/**
+ * The part of {@link KvClient} that is the same on every transport. A subclass sends a {@link KvRequest} and unwraps
+ * the response.
+ */
 abstract class AbstractKvClient implements KvClient, Batches.Transport {
     final Vertx vertx;
     final Duration defaultTimeout;
@@ -30,23 +33,26 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
         this.updates = new UpdateQueues(vertx);
     }
 
-    /** A get or a take. That the key has no value is an answer to both. */
+    /** Sends a get or a take. For both, an absent value is a result and not a failure. */
     abstract Future<GetResult> read(KvRequest request);
 
-    /** A read that the node holds for at most so long. Its result is null when the node says only that nothing has changed. */
+    /**
+     * Sends a read that the node holds for at most {@code waitMillis}. The result is null if the node says only that
+     * nothing has changed.
+     */
     abstract Future<GetResult> longPoll(KvRequest request, long waitMillis);
 
     abstract WatchTransport watchTransport();
 
-    /** @param parser reads the answer of a write that was done */
+    /** Sends a write. {@code parser} reads the response if the write succeeds. */
     abstract <T> Future<T> write(KvRequest request, BiFunction<JsonObject, Documents, T> parser);
 
-    /** A put, or a change of the expiry. */
+    /** Sends a put, or a change of the expiry. */
     Future<PutResult> put(KvRequest request) {
         return write(request, Answers::put);
     }
 
-    /** Asks once, and waits so long. */
+    /** Requests one page of a list, with the given timeout. */
     abstract Future<KeyPage> page(KvRequest request, Duration patience);
 
     @Override

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One part of {@link KvClient#batch} as the payload of an exchange. Each attempt carries only the items that have no outcome yet.
+ * The {@link Payload} of one part of a {@link KvClient#batch}. Each attempt carries only the items that have no outcome
+ * yet.
  *
- * <p>A retry must not overtake a later item of the same key. With ids, such later items are therefore left for the next part. Without ids
- * they travel along, and a refused item is retried only if they are too.
+ * <p>A retry must not be applied after a later item for the same key. With write ids, such later items are therefore
+ * left for the next part. Without ids they are sent along, and a refused item is retried only if the later items are
+ * retried too.
  */
 final class BatchPayload implements Payload<List<BatchOutcome>> {
     private static final HttpCall<List<JsonObject>> HEAD = head(true);
@@ -39,17 +41,17 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     private Buffer body;
     private boolean hasItemResults;
 
-    /** What follows from the item failures that {@link #read} has just thrown; else null. */
+    /** The next step after the item failure that {@link #read} has just thrown; otherwise null. */
     private Next afterItems;
 
     private static final class Item {
         private final BatchRequest request;
         private CallState state;
 
-        /** Final once the item is not pending. Null for an item that is left for the next part. */
+        /** Final once the item is no longer pending. Null for an item that is left for the next part. */
         private BatchOutcome outcome;
 
-        /** What it was last told. */
+        /** The turn that the item was last given. */
         private Turn turn = Turn.GO;
 
         Item(BatchRequest request, WriteIds ids) {
@@ -64,7 +66,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         }
     }
 
-    /** @param ids null if writes get none */
+    /** Creates the payload. {@code ids} is null if writes get no ids. */
     BatchPayload(List<BatchRequest> requests, WriteIds ids) {
         this.ids = ids;
         synchronized (lock()) {
@@ -76,7 +78,10 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
                 + (long) MILLIS_PER_ITEM * requests.size();
     }
 
-    /** If the items of two batches began or took their turns in between each other, each batch could wait for the other. */
+    /**
+     * Returns the lock under which all items begin or take their turns. If the items of two batches interleaved, each
+     * batch could wait for the other.
+     */
     private Object lock() {
         return ids != null ? ids : this;
     }
@@ -85,7 +90,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         return HttpCall.ofBatch("application/x-ndjson", null, write, HttpCall.Answer::lines);
     }
 
-    /** The outcomes after the exchange has failed. Fails too if no node has answered any item. */
+    /** Returns the outcomes after the call has failed. Fails too if no item has got a result. */
     Future<List<BatchOutcome>> after(Throwable failure) {
         if (!hasItemResults) {
             return Future.failedFuture(failure);
@@ -159,7 +164,10 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         return outcomes();
     }
 
-    /** They stay pending until now, because the response to the latest attempt has a result for each of them. */
+    /**
+     * Ends the items that will not be sent again. They stay pending until now, because the response to the latest
+     * attempt has a result for each of them.
+     */
     private void endUnrepeated() {
         for (Item item : pending) {
             if (item.turn == Turn.REPLACED) {
@@ -231,7 +239,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         }
     }
 
-    /** Throws the failure of an item if some are worth another attempt. */
+    /** Reads the item results. If some items should be retried, throws the failure of one of them. */
     @Override
     public List<BatchOutcome> read(HttpCall.Answer answer) {
         List<JsonObject> results = Batches.requireAll(head().parser().apply(answer), pending);
@@ -257,7 +265,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         return outcomes();
     }
 
-    /** Returns null after a success. */
+    /** Records an item's result, and returns its next step, or null after a success. */
     private static Next judge(Item item, JsonObject result) {
         item.outcome = item.request.outcome(result);
         if (item.outcome.succeeded()) {

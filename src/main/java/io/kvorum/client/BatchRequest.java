@@ -122,22 +122,22 @@ public final class BatchRequest {
         return request.value() == null ? 0 : request.value().bytes().length;
     }
 
-    /** Null for the client's default. */
+    /** Returns the request's timeout, or null for the client's default. */
     Duration timeout() {
         return request.timeout();
     }
 
-    /** What goes to the node; null when it cannot be sent. */
+    /** Returns the item to send to the node, or null if the request cannot be sent. */
     JsonObject item() {
         return item;
     }
 
-    /** Why it cannot be sent; null when it can. */
+    /** Returns why the request cannot be sent, or null if it can. */
     KvClientException refusal() {
         return refusal;
     }
 
-    /** Sends it alone; yields its outcome, and never fails. */
+    /** Sends the request individually, and returns its outcome. The result never fails. */
     Future<BatchOutcome> sendBy(KvClient client) {
         return single.apply(client)
                 .transform(done -> Future.succeededFuture(
@@ -146,7 +146,7 @@ public final class BatchRequest {
                                 : BatchOutcome.failed(key(), (KvClientException) done.cause())));
     }
 
-    /** What it means for this request that all of a batch failed so: a read leaves nothing unknown. */
+    /** Converts the failure of a whole batch into the failure of this request. A read never has an unknown outcome. */
     KvClientException failure(KvClientException ofAll) {
         return isWrite() || !(ofAll instanceof UnknownOutcomeException unknown)
                 ? ofAll
@@ -158,7 +158,7 @@ public final class BatchRequest {
                         ofAll));
     }
 
-    /** Reads the node's answer to it. */
+    /** Reads the node's result for this request. */
     BatchOutcome outcome(JsonObject answer) {
         try {
             int status = answer.getInteger("status");

@@ -9,11 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends requests in parts that a node takes at once, one part after the other, so that two requests of the same key keep their
- * order. Used on one context.
+ * One {@link KvClient#batch} call, split into parts that a node can run at once. The parts are sent one after another,
+ * so that two requests for the same key keep their order. Confined to one context.
  */
 final class Batches {
-    /** A node runs as many side by side, so the deadline of one does for all. */
+    /**
+     * The maximum number of items in a part. A node runs this many concurrently, so the deadline of one item is enough
+     * for all.
+     */
     private static final int MAX = 256;
 
     private static final int MAX_BYTES = 1 << 20;
@@ -24,14 +27,15 @@ final class Batches {
     private final List<BatchRequest> requests;
     private final BatchOutcome[] outcomes;
 
-    /** Once the login has failed, each further part would count as another failed one. */
+    /** Once a login has failed, no further parts are sent, because each would count as another failed login. */
     private KvClientException failedLogin;
 
-    /** Asks a node. */
+    /** The port that sends one part to a node. */
     @FunctionalInterface
     interface Transport {
         /**
-         * Yields the outcomes in the order of the requests; null for one that was not sent yet.
+         * Sends a part, and returns the outcomes in the order of the requests. The outcome is null for a request that
+         * has not been sent yet.
          *
          * @param timeout null for the client's default
          */
@@ -39,10 +43,10 @@ final class Batches {
     }
 
     /**
-     * Nothing is sent yet.
+     * Prepares the call without sending anything.
      *
-     * @param transport null to send each request for itself
-     * @param client sends single requests, where a node knows no others
+     * @param transport null to send each request individually
+     * @param client sends individual requests, for example to a node that does not support batches
      */
     Batches(Transport transport, KvClient client, Duration defaultTimeout, List<BatchRequest> requests) {
         this.transport = transport;
@@ -52,12 +56,12 @@ final class Batches {
         this.outcomes = new BatchOutcome[requests.size()];
     }
 
-    /** Yields the outcomes in the order of the requests; never fails. */
+    /** Sends all parts, and returns the outcomes in the order of the requests. The result never fails. */
     Future<List<BatchOutcome>> run() {
         return from(0).map(done -> List.of(outcomes));
     }
 
-    /** Gives the answers back; throws when they are not as many as the items. */
+    /** Returns the results after checking that there is one for each item. */
     static List<JsonObject> requireAll(List<JsonObject> answers, List<?> items) {
         if (answers.size() != items.size()) {
             throw new IllegalArgumentException(
@@ -87,7 +91,10 @@ final class Batches {
         return part.isEmpty() ? Future.succeededFuture() : send(part).compose(goOn -> goOn ? from(rest) : leave(first));
     }
 
-    /** Whoever could not be reached a moment ago would keep each further part waiting for its whole deadline. */
+    /**
+     * Fails the remaining requests without sending them. If no node responded a moment ago, each further part would
+     * wait for its whole deadline.
+     */
     private Future<Void> leave(int first) {
         for (int i = first; i < outcomes.length; i++) {
             if (outcomes[i] != null) {
@@ -107,7 +114,7 @@ final class Batches {
         return Future.succeededFuture();
     }
 
-    /** Yields whether there is any sense in sending more. */
+    /** Sends one part, and returns whether further parts are worth sending. */
     private Future<Boolean> send(List<Integer> part) {
         if (failedLogin != null) {
             return failed(part, failedLogin);
@@ -120,7 +127,10 @@ final class Batches {
                 .compose(answers -> answered(part, answers), failure -> failed(part, (KvClientException) failure));
     }
 
-    /** The longest of all; null when none has one of its own. */
+    /**
+     * Returns the longest timeout of the part's requests, but at least the default; null if none has a timeout of its
+     * own.
+     */
     private Duration timeout(List<Integer> part) {
         Duration longest = null;
         for (int index : part) {
@@ -147,7 +157,7 @@ final class Batches {
             failedLogin = failure;
         }
         if (code == FailureCode.NO_SUCH_ROUTE) {
-            // A node of an earlier version.
+            // The node runs a version without batches.
             return oneByOne(part, 0);
         }
         if (code == FailureCode.TOO_LARGE && part.size() > 1) {
@@ -156,7 +166,7 @@ final class Batches {
                     .compose(goOn -> goOn ? send(part.subList(half, part.size())) : Future.succeededFuture(false));
         }
         if (code == FailureCode.TOO_LARGE) {
-            // Bytes take a third more in a batch than in a request of their own, which may still pass a proxy.
+            // Binary values are a third larger in a batch, so a request of its own may still pass a proxy's limit.
             return oneByOne(part, 0);
         }
         for (int index : part) {

@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** {@link KvClient} over the event bus of one Vert.x; the messages are described at the package. */
+/** The {@link KvClient} over the event bus of one Vert.x instance. The package documentation describes the messages. */
 final class EventBusKvClient extends AbstractKvClient {
     private final Addresses addresses;
 
@@ -41,7 +41,10 @@ final class EventBusKvClient extends AbstractKvClient {
                 .recover(failure -> absent(request.key(), failure));
     }
 
-    /** The node answers a take that finds nothing with an error, as it does other writes. */
+    /**
+     * Turns a not-found error into a result. A node reports a take that finds nothing as an error, as it does for other
+     * writes.
+     */
     private static Future<GetResult> absent(String key, Throwable failure) {
         return failure instanceof RejectedException refused
                         && refused.codeText().equals(FailureCode.NOT_FOUND.code())
@@ -106,7 +109,7 @@ final class EventBusKvClient extends AbstractKvClient {
         return ask(operation.wireName(), Messages.of(request), timeout, operation.isWrite(), parser);
     }
 
-    /** @param timeout null for the default */
+    /** Sends a message and parses the reply. {@code timeout} is null for the default. */
     <T> Future<T> ask(
             String operation, JsonObject request, Duration timeout, boolean write, Function<JsonObject, T> parser) {
         String address = addresses.kv(operation);
@@ -154,7 +157,7 @@ final class EventBusKvClient extends AbstractKvClient {
                         Failure.of(FailureCode.UNAVAILABLE, what).because(cause));
     }
 
-    /** The bus belongs to the application, so there are only watches to end. */
+    /** Closes only the watches, because the event bus belongs to the application. */
     @Override
     public Future<Void> close() {
         watches.close();

@@ -12,16 +12,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A watch at a node of the same Vert.x. It pulls its events by request and reply. */
+/** The connection of a watch to a node in the same Vert.x instance. It pulls its events by request and reply. */
 final class EventBusWatch implements WatchTransport.Connection {
     private static final String OPEN = Operation.WATCH.wireName();
 
     private final EventBusKvClient client;
     private final WatchOptions options;
 
-    /** What names this watch to the node; null before the first {@link #next}. */
+    /** The handle by which the node identifies this watch; null before the first {@link #next}. */
     private Future<JsonObject> follower;
-    /** Why the connection is over. */
+    /** The reason why the connection has ended; null until then. */
     private KvClientException end;
 
     private EventBusWatch(EventBusKvClient client, WatchOptions options) {
@@ -55,7 +55,11 @@ final class EventBusWatch implements WatchTransport.Connection {
         return follower.compose(name -> client.ask(OPEN + ".next", name, WatchTransport.SILENCE, false, this::events));
     }
 
-    /** @throws RejectedException when no UTF-8 can carry the key */
+    /**
+     * Builds the message that opens the watch.
+     *
+     * @throws RejectedException if the key cannot be encoded in UTF-8
+     */
     private JsonObject message() {
         Keys.checkAny(options.prefix());
         JsonObject message = new JsonObject()
@@ -89,7 +93,7 @@ final class EventBusWatch implements WatchTransport.Connection {
     @Override
     public void close() {
         if (follower != null) {
-            // When this message fails, the node drops the follower by itself after a minute.
+            // If this message fails, the node drops the follower by itself after a minute.
             follower.onSuccess(name -> client.ask(OPEN + ".close", name, null, false, reply -> reply));
         }
     }

@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** {@link KvClient} over HTTP: {@link HttpRequests} renders a request, {@link RetryingCall} delivers it, and this reads the answer. */
+/**
+ * The {@link KvClient} over HTTP. {@link HttpRequests} builds a request, {@link RetryingCall} delivers it, and this
+ * class reads the response.
+ */
 final class HttpKvClient extends AbstractKvClient {
     private static final int NOT_MODIFIED = 304;
 
@@ -119,7 +122,8 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     public Future<Long> count(String prefix) {
-        // A node that is silent is known by the short question, which waits for less.
+        // A short list goes first to detect an unresponsive node, because its timeout is much shorter than that of a
+        // count.
         return list(ListOptions.of(prefix).limit(1)).compose(first -> {
             HttpCall<Long> call = HttpRequests.of(KvRequest.count(prefix), answer -> Answers.count(answer.json()));
             return transport.send(new SinglePayload<>(call, Payload.Policy.ONCE), null, ListRetry.COUNTING);

@@ -21,16 +21,18 @@ import java.util.function.Function;
  * {@link KeyEntry#isPrefix()}.
  */
 public final class KeyStream implements ReadStream<KeyEntry> {
-    /** Enough that the way to the node hardly counts. */
+    /** The number of keys per page, enough to make the round trip to the node negligible. */
     private static final int PAGE = 1000;
-    /** A stream has come far when a cluster cannot answer for a moment. */
+    /**
+     * The minimum default timeout of a page, so that a brief outage does not end a stream that has made much progress.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Context context;
     private final Function<ListOptions, Future<KeyPage>> pages;
     private volatile boolean incomplete;
 
-    // All that follows belongs to the context.
+    // The following fields are confined to the context.
     private final Deque<KeyEntry> waiting = new ArrayDeque<>();
     private Handler<KeyEntry> handler;
     private Handler<Void> endHandler;
@@ -42,7 +44,7 @@ public final class KeyStream implements ReadStream<KeyEntry> {
     private Throwable failure;
     private boolean over;
 
-    /** @param pages one page each, in a future that may complete anywhere */
+    /** Creates a stream. {@code pages} fetches one page, in a future that may complete on any thread. */
     KeyStream(Vertx vertx, Function<ListOptions, Future<KeyPage>> pages, ListOptions options) {
         this.context = vertx.getOrCreateContext();
         this.pages = pages;
@@ -50,9 +52,9 @@ public final class KeyStream implements ReadStream<KeyEntry> {
     }
 
     /**
-     * How long a page may take whose options name no time.
+     * Returns the timeout of a page whose options set none.
      *
-     * @param timeout of the client
+     * @param timeout the client's timeout
      */
     static Duration patience(Duration timeout) {
         return timeout.compareTo(PATIENCE) > 0 ? timeout : PATIENCE;
@@ -126,7 +128,10 @@ public final class KeyStream implements ReadStream<KeyEntry> {
         return this;
     }
 
-    /** Hands over what is wanted, and asks for more when all of that is taken. A handler may call any method meanwhile. */
+    /**
+     * Delivers entries as far as there is demand, and requests the next page once all are consumed. A handler may call
+     * any method of the stream meanwhile.
+     */
     private void deliver() {
         if (delivering) {
             return;
@@ -151,7 +156,7 @@ public final class KeyStream implements ReadStream<KeyEntry> {
         }
     }
 
-    /** What a handler throws is the context's affair and ends nothing here. */
+    /** Delivers one entry. An exception from the handler is reported to the context, and does not end the stream. */
     private void hand(KeyEntry entry) {
         try {
             handler.handle(entry);
@@ -162,7 +167,7 @@ public final class KeyStream implements ReadStream<KeyEntry> {
         }
     }
 
-    /** Whoever sets the handler late hears it all the same. */
+    /** Calls the end or exception handler once, even if the handler was set after the stream ended. */
     private <T> void tell(Handler<T> listener, T last) {
         if (listener != null) {
             over = true;

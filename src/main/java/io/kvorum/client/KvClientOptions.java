@@ -374,7 +374,7 @@ public record KvClientOptions(
                 retryWrites);
     }
 
-    /** A timeout is null (a default applies) or at least 1 ms. */
+    /** Checks that a timeout is at least 1 ms, or null for the default. */
     static void checkTimeout(Duration timeout) {
         if (timeout != null && timeout.toMillis() < 1) {
             throw new IllegalArgumentException("The timeout must be at least 1 ms, got " + timeout);

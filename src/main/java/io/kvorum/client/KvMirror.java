@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvMirror implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvMirror.class);
-    /** An estimate for the objects of one entry, beside its key and value. */
+    /** The estimated heap size of one entry, apart from its key and value. */
     private static final int ENTRY_BYTES = 600;
 
     private final Runnable stop;
@@ -50,12 +50,15 @@ public final class KvMirror implements AutoCloseable {
     private volatile long syncedNanos;
     private volatile boolean closed;
 
-    /** During a resync, the keys that it has not named yet; else null. Like {@link #bytes}, it belongs to whoever applies events. */
+    /**
+     * During a resync, the keys that it has not delivered yet; otherwise null. Like {@link #bytes}, this is confined to
+     * the thread that applies events.
+     */
     private Set<String> unnamed;
 
     private long bytes;
 
-    /** @param stop ends the watch whose events are applied */
+    /** Creates a mirror. {@code stop} ends the watch that feeds it. */
     KvMirror(Runnable stop) {
         this(stop, new SystemClock(), Runtime.getRuntime().maxMemory() / 4);
     }
@@ -67,7 +70,7 @@ public final class KvMirror implements AutoCloseable {
         this.lag = new ListenerLag(clock.nanoTime());
     }
 
-    /** The watch that feeds a mirror. */
+    /** Returns the options of the watch that feeds a mirror. */
     static WatchOptions watchOf(WatchOptions options) {
         if (options.since() != null) {
             throw new IllegalArgumentException("A mirror always loads all keys and cannot resume; do not set since()");
@@ -116,7 +119,7 @@ public final class KvMirror implements AutoCloseable {
         if (closed && known.state() != State.ENDED) {
             return ended(null);
         }
-        // No event says so when the process was suspended, or a listener holds the events up.
+        // No event reports the staleness if the process was suspended, or if a listener is holding up the events.
         return known.current() && isOverdue() ? unconfirmed(known.syncedAt()) : known;
     }
 
@@ -149,7 +152,7 @@ public final class KvMirror implements AutoCloseable {
         stop.run();
     }
 
-    /** One call at a time, also with {@link #end}. */
+    /** Applies an event. Calls must not overlap with each other or with {@link #end}. */
     void apply(WatchEvent event) {
         if (status.state() == State.ENDED) {
             return;
@@ -191,7 +194,7 @@ public final class KvMirror implements AutoCloseable {
         }
     }
 
-    /** An entry holds its value twice: as bytes, and in the answer. */
+    /** Estimates the heap size of an entry, which holds its value twice: as bytes, and in the response. */
     private static long size(KeyEntry entry) {
         return entry == null
                 ? 0
@@ -217,7 +220,7 @@ public final class KvMirror implements AutoCloseable {
         publish(new MirrorStatus(syncedAt == null ? State.LOADING : State.STALE, syncedAt, reason, problem));
     }
 
-    /** @param failure null when the watch was closed */
+    /** Ends the mirror. {@code failure} is null if the watch was closed. */
     void end(Throwable failure) {
         if (status.state() == State.ENDED) {
             return;

@@ -7,9 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Asks again while nodes answer that they cannot tell now: the first list takes a node of many keys some seconds. */
+/**
+ * Retries a list while nodes respond that they are unavailable, because the first list takes several seconds on a node
+ * with many keys.
+ */
 final class ListRetry {
-    /** Patience with a count, which takes a node some seconds for a million keys. */
+    /** The timeout of a count, which takes a node several seconds for a million keys. */
     static final Duration COUNTING = Duration.ofMinutes(10);
 
     private static final long PAUSE_MILLIS = 200;
@@ -17,10 +20,10 @@ final class ListRetry {
     private ListRetry() {}
 
     /**
-     * The first answer, or the last refusal.
+     * Returns the first successful response, or the last failure.
      *
-     * @param patience for all questions together
-     * @param question is told how long it may take
+     * @param patience the timeout for all attempts together
+     * @param question sends one attempt, given the time that is left
      */
     static <T> Future<T> ask(Vertx vertx, Duration patience, Function<Duration, Future<T>> question) {
         return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, question);

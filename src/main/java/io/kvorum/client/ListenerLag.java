@@ -3,20 +3,20 @@ package io.kvorum.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates how long a {@code synced} has waited behind slow listeners. Socket buffers hold the events of hours, so one that is applied
- * now may have been sent long ago.
+ * An estimate of how long a {@code synced} event has waited behind slow listeners. Socket buffers can hold hours of
+ * events, so an event that is applied now may have been sent long ago.
  */
 final class ListenerLag {
-    /** A node takes at most so long from one {@code synced} to the next. What listeners take beyond it is lag. */
+    /** The maximum interval between a node's {@code synced} events. Any time that listeners take beyond it is lag. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Whoever had to wait so long for events has none waiting. */
+    /** A consumer that was idle for this long has no backlog. */
     private static final long CAUGHT_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private long lagNanos;
     private long lastSyncedNanos;
 
-    /** Spent in listeners since the last {@code synced}. */
+    /** The time spent in listeners since the last {@code synced}. */
     private long busyNanos;
 
     ListenerLag(long nowNanos) {
@@ -27,7 +27,7 @@ final class ListenerLag {
         busyNanos += nanos;
     }
 
-    /** Notes a {@code synced}, and returns its lag in nanoseconds. */
+    /** Records a {@code synced} event, and returns its lag in nanoseconds. */
     long synced(long nowNanos) {
         long idleNanos = nowNanos - lastSyncedNanos - busyNanos;
         lagNanos = idleNanos >= CAUGHT_UP_NANOS ? 0 : Math.max(0, lagNanos + busyNanos - INTERVAL_NANOS);

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@link KvClientOptions} as a JSON object. */
+/** The JSON form of {@link KvClientOptions}. */
 final class OptionsJson {
     private static final String ENDPOINTS = "endpoints";
     private static final String TIMEOUT = "timeoutMs";
@@ -63,7 +63,7 @@ final class OptionsJson {
                 .put(CONNECTIONS, options.connections())
                 .put(WAIT_QUEUE, options.waitQueue())
                 .put(MAX_ANSWER_BYTES, options.maxAnswerBytes());
-        // Left out at their defaults, because released clients refuse a member that they do not know.
+        // These options are omitted at their defaults, because released clients reject a member that they do not know.
         if (options.batching()) {
             json.put(BATCHING, true);
         }
@@ -87,7 +87,11 @@ final class OptionsJson {
         }
     }
 
-    /** @throws IllegalArgumentException when a member is unknown or not as it must be */
+    /**
+     * Parses the options.
+     *
+     * @throws IllegalArgumentException if a member is unknown or invalid
+     */
     static KvClientOptions read(JsonObject json) {
         KvClientOptions defaults = KvClientOptions.of(endpoints(json));
         Map<String, Object> others = new HashMap<>(json.getMap());

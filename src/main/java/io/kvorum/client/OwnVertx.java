@@ -26,14 +26,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The Vert.x of a {@link KvConnection}, and the bridge from its futures to the threads of a program. Thread-safe. */
+/**
+ * The private Vert.x instance of a {@link KvConnection}, and the bridge from its futures to the application's threads.
+ * Thread-safe.
+ */
 final class OwnVertx {
     private static final int MAX_EVENT_LOOPS = 4;
 
     private final Vertx vertx;
     private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
 
-    /** A closed Vert.x fires no timeouts, so {@link #close} has to end these. They have numbers, because an identity hash is a call into the JVM. */
+    /**
+     * The requests in flight, which {@link #close} has to fail because a closed Vert.x fires no timeouts. They are
+     * keyed by number, because an identity hash costs a call into the JVM.
+     */
     private final Map<Long, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
     private final AtomicLong begun = new AtomicLong();
@@ -42,7 +48,12 @@ final class OwnVertx {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** @param batching whether all calls of keys run on one event loop. Further loops would then only pass their results on */
+    /**
+     * Starts Vert.x.
+     *
+     * @param batching whether all key operations run on one event loop, in which case further loops would only forward
+     *     results
+     */
     OwnVertx(boolean batching) {
         int loops =
                 batching ? 1 : Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors());
@@ -71,7 +82,7 @@ final class OwnVertx {
         }
     }
 
-    /** The stage completes outside the event loops, so that a program may block in what it attaches. */
+    /** Sends a request. The stage completes outside the event loops, so that dependent actions may block. */
     <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
         CompletableFuture<T> stage = new CompletableFuture<>();
         CompletableFuture<?> unused = begin(request)
@@ -87,7 +98,10 @@ final class OwnVertx {
         return stage;
     }
 
-    /** A lock whose caller has stopped waiting would be renewed for ever, and nobody could release it. Nor could anybody close a watch. */
+    /**
+     * Releases a result whose caller has stopped waiting. Otherwise a lock would be renewed forever, and a watch would
+     * never be closed.
+     */
     private static void discard(Object result) {
         if (result instanceof Lock lock) {
             lock.release();
@@ -98,7 +112,7 @@ final class OwnVertx {
         }
     }
 
-    /** Where the stage of a call completes that this thread is making. */
+    /** Returns the executor that completes the stage of a call that the current thread is making. */
     Executor stages() {
         return stages.forCaller();
     }
@@ -106,7 +120,7 @@ final class OwnVertx {
     <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Long number = begun.getAndIncrement();
-        // In this order, either close() sees the request or the request sees that it is too late.
+        // In this order, either close() sees the request or the request sees that the connection is closed.
         inFlight.put(number, answer);
         Future.succeededFuture()
                 .compose(now -> closed.get()
@@ -124,7 +138,10 @@ final class OwnVertx {
         return answer;
     }
 
-    /** Lets the requests in flight finish, at most for so long. Watches would never finish, so they are ended first. */
+    /**
+     * Gives the requests in flight up to {@code patience} to finish, and then stops Vert.x. Watches would never finish,
+     * so they are closed first.
+     */
     void close(Duration patience, Watches watches) {
         refuseEventLoop();
         awaitAll(Set.copyOf(beforeClose).stream().filter(beforeClose::remove).map(this::begin), patience);

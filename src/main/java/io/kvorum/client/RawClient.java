@@ -199,7 +199,10 @@ public final class RawClient {
                 HttpCall.ofBatch(type, Buffer.buffer(body), true, answer -> outcomes.apply(answer.body())), null);
     }
 
-    /** Throws unless each item has its outcome: a proxy may pass on an answer that was cut as if it were whole. */
+    /**
+     * Returns the lines of a batch response, and throws unless each item has its outcome. A proxy may forward a
+     * truncated response as if it were complete.
+     */
     private static List<String> wholeLines(Buffer answer, List<String> items) {
         List<String> lines = answer.toString().lines().toList();
         long expected = items.stream().filter(item -> !item.isBlank()).count();
@@ -256,7 +259,9 @@ public final class RawClient {
         return transport.close();
     }
 
-    /** The body, if it is an object with this member: a maintenance page may have the status 200 too. */
+    /**
+     * Returns the body, and throws unless it is an object with this member. A maintenance page may have status 200 too.
+     */
     private static String textWith(String member, HttpCall.Answer answer) {
         String text = answer.body().toString();
         if (!text.startsWith("{\"" + member + "\":") && !answer.json().containsKey(member)) {

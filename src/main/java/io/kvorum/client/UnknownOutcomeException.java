@@ -17,7 +17,7 @@ public final class UnknownOutcomeException extends KvClientException {
         this.why = failure.why();
     }
 
-    /** What went wrong, as it is told to a read that was sent along with the write. */
+    /** Returns what went wrong without mentioning the write, for a read that was sent in the same batch. */
     String why() {
         return why;
     }

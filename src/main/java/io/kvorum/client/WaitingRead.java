@@ -7,9 +7,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 
-/** A read that waits for a change, for any length of time. It is made of long polls, which nodes and proxies limit. */
+/**
+ * A read that waits for a change, for any length of time. It is a series of long polls, because nodes and proxies limit
+ * the length of each.
+ */
 final class WaitingRead {
-    /** Below the 30 s that many proxies allow. It is also how long a node that froze goes unnoticed. */
+    /** Below the 30 s that many proxies allow. This is also how long a frozen node can go unnoticed. */
     private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
 
     private final AbstractKvClient client;

@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Watch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
-    /** Events on their way to the listener. More than one, so that the two threads do not wait for each other. */
+    /**
+     * The number of events that may be queued for the listener. More than one, so that the two threads do not wait for
+     * each other.
+     */
     private static final int WINDOW = 16;
 
     private final WatchStream stream;
@@ -25,7 +28,7 @@ public final class Watch implements AutoCloseable {
     private final Promise<Watch> begun = Promise.promise();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** The last call of the listener, which the next one follows. It belongs to the stream's context. */
+    /** The last listener call that was queued, after which the next one runs. Confined to the stream's context. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     private volatile boolean closed;
@@ -36,10 +39,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Begins to call the listener.
+     * Starts calling the listener.
      *
-     * @param whenOver follows the last event. It gets the failure, or null after a close
-     * @return succeeds when the listener has had the first {@code SYNCED}
+     * @param whenOver called after the last event, with the failure, or with null after a close
+     * @return succeeds once the listener has received the first {@code SYNCED}
      */
     Future<Watch> start(Consumer<WatchEvent> listener, Consumer<Throwable> whenOver) {
         stream.pause()
