@@ -9,17 +9,20 @@ import java.util.Set;
 
 /** The members of an object that {@link JsonShape} has checked. */
 public final class JsonFields {
-    /** Texts are strings, or their bytes in valid UTF-8. Any other JSON is a {@link Document}. */
+    /**
+     * A string member is a {@code String}, or its bytes in valid UTF-8. Any other JSON in a member of kind {@code ANY}
+     * is a {@link Document}.
+     */
     private final Map<String, Object> values;
 
-    /** Any JSON but a string, as it is spelt. */
+    /** A JSON value other than a string, in its original bytes. */
     record Document(ByteBuffer json) {}
 
     JsonFields(Map<String, Object> values) {
         this.values = values;
     }
 
-    /** These members and the others, which have other names. */
+    /** Combines these members with other members, which must have different names. */
     public JsonFields and(JsonFields others) {
         Map<String, Object> all = new HashMap<>(values);
         all.putAll(others.values);
@@ -42,7 +45,7 @@ public final class JsonFields {
         return (String) get(name);
     }
 
-    /** The JSON, as it is spelt, of a member of kind {@code ANY}; null when it is a string, which is text, or absent. */
+    /** The original bytes of a member of kind {@code ANY}, or null if the member is a string or absent. */
     public byte[] document(String name) {
         return values.get(name) instanceof Document document ? document.json().array() : null;
     }

@@ -17,14 +17,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * What one flat JSON object that others send may hold. Reads it strictly: broken JSON, anything after the object,
- * members twice, unknown members and wrong types are refused, saying what was found where and what was expected.
- * Thread-safe.
+ * The schema of a flat JSON object that a client or node sends, and its strict reader. Malformed JSON, trailing data,
+ * duplicate or unknown members and wrong types are refused, with a message that says what was found where and what was
+ * expected. Thread-safe.
  *
- * @param what the object is called in messages, for example {@code The body}
- * @param example how it looks when it is right
- * @param members the members it may hold
- * @param nullIsAbsent whether a member that is null counts as not given; one of kind {@code ANY} holds that null
+ * @param what the object's name in error messages, for example {@code The body}
+ * @param example a valid object, for error messages
+ * @param members the members that the object may have
+ * @param nullIsAbsent whether a null member counts as absent; a member of kind {@code ANY} keeps its null
  */
 public record JsonShape(String what, String example, Map<String, Kind> members, boolean nullIsAbsent) {
     /** What a member must be. */
@@ -32,7 +32,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         TEXT("a string"),
         NUMBER("a whole number"),
         FLAG("true or false"),
-        /** Text, or any other JSON, which is kept as it is spelt. */
+        /** A string, or any other JSON, which is kept in its original bytes. */
         ANY("JSON"),
         /** A quorum, kept as text. */
         LEVEL("a number of replicas, \"one\", \"quorum\" or \"all\""),
@@ -62,7 +62,10 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
         this(what, example, members, false);
     }
 
-    /** The shape of a client's request. Programs write null for what they do not have. */
+    /**
+     * Returns the shape of a client's request. A null member counts as absent, because programs write null for missing
+     * values.
+     */
     public static JsonShape ofRequest(String what, String example, Map<String, Kind> members) {
         return new JsonShape(what, example, members, true);
     }
@@ -113,10 +116,10 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
     }
 
     /**
-     * The documents of an answer: what all members of this name hold, in their order, but for those that hold a string and those
-     * inside other documents.
+     * Returns the documents in a response: the values of all members with this name, in order. Strings, and members
+     * inside another document, are skipped.
      *
-     * @throws KvorumException INVALID_REQUEST when the answer is broken JSON
+     * @throws KvorumException INVALID_REQUEST if the response is malformed JSON
      */
     public static List<byte[]> documents(String what, String name, byte[] answer) {
         return parsed(what, answer, source -> {
@@ -189,9 +192,9 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
     }
 
     /**
-     * As {@link #parser}, and it counts bytes, not characters.
+     * Like {@link #parser}, but the parser's positions count bytes instead of characters.
      *
-     * @throws KvorumException INVALID_REQUEST when they are not
+     * @throws KvorumException INVALID_REQUEST if the body is not valid UTF-8
      */
     static JsonParser byteParser(String what, byte[] body) {
         if (!Utf8.isValid(body)) {
@@ -235,9 +238,9 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
     }
 
     /**
-     * Checks members that a wider shape has let in.
+     * Checks members that were read with a wider shape.
      *
-     * @throws KvorumException INVALID_REQUEST when this one does not have them all
+     * @throws KvorumException INVALID_REQUEST if this shape lacks any of those members
      */
     public void requireKnown(JsonFields fields) {
         fields.names().forEach(this::known);

@@ -15,13 +15,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** JSON in UTF-8 and the parser that goes through it, from which a value can be had in the very bytes that it came in. */
+/** A parser together with its UTF-8 input, so that a value can be extracted in its original bytes. */
 final class JsonSource implements Closeable {
-    /** Parsers of many clients give up at a thousand, and an answer puts a few more around a document. */
+    /**
+     * The maximum nesting depth. Many clients' parsers give up at a thousand levels, and a response adds a few levels
+     * around a document.
+     */
     static final int DEEPEST = 500;
 
     static final JsonFactory JSON = JsonFactory.builder()
-            // UTF-8 and nothing else: detection would take UTF-16 for an answer.
+            // Only UTF-8 is allowed, and charset detection would also accept UTF-16.
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
                     // Bodies are bounded where they enter; the parser need not know a second limit.
@@ -36,8 +39,10 @@ final class JsonSource implements Closeable {
     private final String text;
 
     /**
-     * @param what it is called in messages
-     * @throws KvorumException INVALID_REQUEST when the bytes are not valid UTF-8
+     * Creates a parser for the bytes.
+     *
+     * @param what the input's name in error messages
+     * @throws KvorumException INVALID_REQUEST if the bytes are not valid UTF-8
      */
     JsonSource(String what, byte[] bytes) throws IOException {
         this.what = what;
@@ -60,9 +65,10 @@ final class JsonSource implements Closeable {
     }
 
     /**
-     * The value that begins with the current token, which is the last of it afterwards.
+     * Returns the bytes of the value that begins at the current token, and leaves the parser at the value's last token.
      *
-     * @throws KvorumException INVALID_REQUEST when it is nested too deeply, or one of its strings is not valid Unicode
+     * @throws KvorumException INVALID_REQUEST if the value is nested too deeply, or one of its strings is not valid
+     *     Unicode
      */
     byte[] value() throws IOException {
         int from = offset(json.currentTokenLocation());
@@ -84,7 +90,7 @@ final class JsonSource implements Closeable {
         return value;
     }
 
-    /** The parser has gone past a number when nothing is around it. */
+    /** Trims trailing white space, which the parser has already consumed after a top-level number. */
     private int endOfValue(int to) {
         int end = to;
         while (text == null && bytes[end - 1] <= ' ') {
@@ -97,7 +103,7 @@ final class JsonSource implements Closeable {
         return Math.toIntExact(text == null ? place.getByteOffset() : place.getCharOffset());
     }
 
-    /** An escape can say half of a character, which no UTF-8 carries: many a reader would fail on it. */
+    /** Refuses an escaped unpaired surrogate. UTF-8 cannot encode it, and many parsers would fail on it. */
     private void requireWholeCharacters(byte[] value) {
         int at = ByteScan.indexOf(value, 0, value.length, (byte) '\\');
         while (at < value.length) {

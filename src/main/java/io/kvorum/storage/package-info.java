@@ -17,6 +17,7 @@
  *
  * <p>Package rule: pure; imports {@code failure}, {@code json}, {@code port}, {@code version}, {@code ring},
  * {@code quorum} and {@code request}. Single-threaded: everything runs on the store's thread, except the work handed to
- * {@link io.kvorum.port.Background}.
+ * {@link io.kvorum.port.Background}. The store's thread is an event loop for the memory engine, and a dedicated thread
+ * for the disk engine.
  */
 package io.kvorum.storage;

@@ -5,11 +5,13 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * A position in JSON bytes, with the steps that read a literal, number, string or document there. A subclass knows one format, and
- * calls these steps in the order of the format's members. It inherits the position, so reading allocates no second object.
+ * A position in JSON bytes, with the steps that read a literal, number, string or document there. A subclass knows one
+ * format, and calls these steps in the order of the format's members. It inherits the position, so reading allocates no
+ * second object.
  *
- * <p>No step skips white space or says why it failed. A step either returns a marker, or throws {@link NotFast}. The position is then
- * undefined, except that {@code took} leaves it unchanged. Used by one thread.
+ * <p>No step skips white space or says why it failed. A step that fails either returns null, false or a negative
+ * number, or throws {@link NotFast}. The position is then undefined, except that {@code took} leaves it unchanged. Used
+ * by one thread.
  */
 public abstract class FastReader {
     /** Any number with this many digits fits into a {@code long}. */
@@ -90,7 +92,10 @@ public abstract class FastReader {
         return number;
     }
 
-    /** Checks a value of any kind with {@link FastDocument}, and returns a copy of its bytes. The input must end with its array. */
+    /**
+     * Checks a value of any kind with {@link FastDocument}, and returns a copy of its bytes. The check ignores
+     * {@link #to}, so the input must extend to the end of the byte array.
+     */
     protected final byte[] documentOrNull() {
         int from = at;
         at = FastDocument.end(json, from);

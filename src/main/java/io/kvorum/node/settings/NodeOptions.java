@@ -68,7 +68,8 @@ public final class NodeOptions {
     private static final int KEEP_ALIVE_SECONDS = 20;
 
     /**
-     * The records' share of the heap, including the maximum of gaps. The garbage collector and requests need the rest.
+     * The records' share of the heap, including the most unused space that their slabs may contain. The garbage
+     * collector and requests need the rest.
      */
     private static final int RECORDS_PERCENT_OF_HEAP = 70;
 
@@ -84,12 +85,12 @@ public final class NodeOptions {
      */
     private static final long MIN_BYTES_BESIDE_RECORDS = 20 << 20;
 
-    /** The fraction of the heap for writes that wait for the disk, which must fit beside the maximum of records. */
+    /** The fraction of the heap for writes that wait for the disk, which must fit beside a full store. */
     private static final int QUEUE_PART_OF_HEAP = 16;
 
     /**
-     * The fraction of the heap for watch views. The journal needs up to half as much more, and both must fit beside the
-     * maximum of records.
+     * The fraction of the heap for watch views. The journal needs up to half as much more, and both must fit beside a
+     * full store.
      */
     private static final int WATCH_PART_OF_HEAP = 16;
 

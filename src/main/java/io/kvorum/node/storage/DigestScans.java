@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * Computes the digests for anti-entropy. Each request does a bounded part of a scan, so the caller sets the pace. The
- * work runs in slices, between which the store serves other requests. Used on the storage loop.
+ * work runs in slices, between which the store serves other requests. Used on the store's thread.
  */
 final class DigestScans {
     static final int MAX_SCANS = 8;

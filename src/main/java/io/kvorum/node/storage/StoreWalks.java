@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The open scans of the store, which are served slice by slice so that the storage loop is never blocked for long.
+ * The open scans of the store, which are served slice by slice so that the store's thread is never blocked for long.
  * Other nodes use scans to take over key ranges. This node uses them to compare its records with other replicas, and to
  * find records to remove. A scan sees every record that existed when it started and was not removed meanwhile. Used on
- * the storage loop.
+ * the store's thread.
  *
  * <p>A cursor stays valid until a later cursor of the same scan is used, so a lost slice can be requested again. The
  * slice is then read again and gets a new cursor, because it may end at a different key.

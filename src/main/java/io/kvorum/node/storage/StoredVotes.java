@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies Paxos steps to local storage, and returns the acceptor's votes once they are durable. Used on the storage
- * loop.
+ * Applies Paxos steps to local storage, and returns the acceptor's votes once they are durable. Used on the store's
+ * thread.
  */
 final class StoredVotes {
     private final StorageEngine engine;

@@ -153,8 +153,8 @@ public final class StorageEngine {
 
     /**
      * Removes a key's record if the key has no pending write and the record still has this digest, and returns whether
-     * it did. The removal is not logged, so a restart after a crash may bring the record back; see
-     * {@link Snapshots#removalsAreDurable}.
+     * it did. The removal is not logged, so a restart after a crash may bring the record back. That is harmless for a
+     * record that other nodes keep; a caller that needs more uses {@link Snapshots#removalsAreDurable}.
      */
     public boolean remove(String key, RecordDigest digest) {
         boolean removed = state.isOpen() && !appender.isPending(key) && store.remove(key, digest);

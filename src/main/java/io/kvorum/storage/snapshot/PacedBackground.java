@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /**
  * Runs the steps of a long job on the background thread, with pauses that leave most of the disk and processors to
  * writes. While writes are being committed, it pauses twice as long as the steps took, including their waits for the
- * disk. Otherwise it does not pause. Used on the owner's event loop.
+ * disk. Otherwise it does not pause. Used on the store's thread.
  */
 final class PacedBackground {
     private static final int PAUSES = 2;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * One snapshot in progress, taken while writes continue. It switches the log to a new segment, scans the store slice by
- * slice on the owner's event loop, and encodes and writes each slice on the background thread. Concurrent changes may
- * or may not be included. That is safe because recovery replays the new segment on top, and replay is idempotent. For a
+ * slice on the store's thread, and encodes and writes each slice on the background thread. Concurrent changes may or
+ * may not be included. That is safe because recovery replays the new segment on top, and replay is idempotent. For a
  * disk store, a flush of its table replaces the scan.
  */
 public final class SnapshotRun {

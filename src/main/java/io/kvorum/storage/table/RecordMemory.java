@@ -42,7 +42,10 @@ public interface RecordMemory {
      */
     long memoryLimit();
 
-    /** Returns the heap that the records may need, including table entries, the key index and the maximum of gaps. */
+    /**
+     * Returns the heap that the records may need, including table entries, the key index and the largest allowed share
+     * of gaps.
+     */
     long claimedMemory();
 
     /** Returns the memory that all records removed so far would need if a restart brought them back. */

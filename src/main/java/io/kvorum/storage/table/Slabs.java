@@ -271,7 +271,7 @@ final class Slabs {
         return Math.max(0, claimedBySmall() - offHeapCapacity()) + largeInAll;
     }
 
-    /** Returns the bytes that small records may need, on or off the heap, with the maximum of gaps. */
+    /** Returns the bytes that small records may need, on or off the heap, with the largest allowed share of gaps. */
     long claimedBySmall() {
         return liveInAll / (memory.gapPart() - 1) * memory.gapPart();
     }

@@ -159,7 +159,7 @@ public final class SegmentWriter {
 
     /**
      * Whether {@link #overwrite} can take a batch now. A batch that fits in the preallocated space needs no other
-     * thread. Called on the owner's event loop, while no other log task is in progress.
+     * thread. Called on the store's thread, while no other log task is in progress.
      *
      * @param bytes the length of the batch's record lines
      */
@@ -173,9 +173,9 @@ public final class SegmentWriter {
     }
 
     /**
-     * Starts to write and sync one batch as the next commit, over preallocated space. Called on the owner's event loop,
-     * and only if {@link #canOverwrite} allows it. No other log task may start until one of the three callbacks has run
-     * on that loop.
+     * Starts to write and sync one batch as the next commit, over preallocated space. Called on the store's thread, and
+     * only if {@link #canOverwrite} allows it. No other log task may start until one of the three callbacks has run on
+     * that thread.
      *
      * @param refused called if the batch is not durable, though part of it may be on disk; {@link #append} then writes
      *     all of it
@@ -207,8 +207,8 @@ public final class SegmentWriter {
     }
 
     /**
-     * Whether {@link #makeSpace} should run now, before a batch runs out of preallocated space. Called on the owner's
-     * event loop, just before {@link #overwrite}.
+     * Whether {@link #makeSpace} should run now, before a batch runs out of preallocated space. Called on the store's
+     * thread, just before {@link #overwrite}.
      */
     boolean isSpaceShort() {
         return fileEnd - offset < settings.spaceBytes() / 2 && fileEnd < fullAt && emptyLines.mayTry();
