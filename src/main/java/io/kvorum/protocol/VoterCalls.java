@@ -20,15 +20,15 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * The rows of {@link PeerCalls} about voter lists. A node that cannot take part at present answers each with 204.
+ * The rows of {@link PeerCalls} for voter lists. A node that currently cannot take part responds to each call with 204.
  *
- * <p>None of them spreads a member list. They go to nodes that have left too, and two halves that removed each other would merge their
- * lists into one without members.
+ * <p>None of these calls spreads a member list. They also go to nodes that have left, and two halves of a cluster that
+ * removed each other would merge their lists into one without members.
  */
 public final class VoterCalls {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    /** The sender's voter lists, and what it lacks by them; answered with the same of the other. */
+    /** Exchanges reports: each node's voter lists, and the keys that it has yet to receive under them. */
     public static final PeerCall<Report, Report> REPORT = new PeerCall<>(
             route("/internal/voters"),
             report -> Buffer.buffer(VoterCodec.encode(report)),
@@ -40,7 +40,7 @@ public final class VoterCalls {
                             VoterCodec::encode)
                     .beforeCatchingUp());
 
-    /** A step in the election of the next voter list. */
+    /** Sends a prepare or accept request in the election of the next voter list. */
     public static final PeerCall<ElectionRequest, ElectionReply> ELECT = new PeerCall<>(
             route("/internal/elect"),
             request -> Buffer.buffer(VoterCodec.encode(request)),
@@ -52,7 +52,7 @@ public final class VoterCalls {
                             VoterCodec::encode)
                     .beforeCatchingUp());
 
-    /** The next page of the reserved keys that the sender needs before it votes. */
+    /** Pulls the next page of the reserved keys that the sender needs before it may vote. */
     public static final PeerCall<Pull, TransferPage> RESERVED = new PeerCall<>(
             route("/internal/reserved"),
             pull -> Buffer.buffer(VoterCodec.encode(pull)),

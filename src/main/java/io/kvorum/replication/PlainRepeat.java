@@ -22,7 +22,8 @@ import io.vertx.core.Promise;
 import java.util.Objects;
 
 /**
- * Prepares the repeat of a plain write, so that the repeat cannot resurrect a value that a Paxos round has removed.
+ * Prepares a <em>repeat</em> of a plain write, that is, a later attempt of a write with an id, so that the repeat
+ * cannot resurrect a value that a Paxos round has removed.
  *
  * <p>The repeat first chooses its timestamp. A majority of the replicas then durably records that it will promise no
  * ballot up to that timestamp. A replica that already has a promise refuses, and the repeat runs as a Paxos round.

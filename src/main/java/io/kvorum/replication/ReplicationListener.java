@@ -22,7 +22,10 @@ public interface ReplicationListener {
     /** A repair did not reach its replica. */
     void repairFailed(String node);
 
-    /** A write was forwarded to the given replica, because this node is not a replica of the key. */
+    /**
+     * A write was forwarded to the given replica, because this node is not a replica of the key, or because the key's
+     * Paxos rounds queue there.
+     */
     void forwarded(String node);
 
     /** A hint was delivered to the replica that had missed the record. */

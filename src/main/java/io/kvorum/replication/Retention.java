@@ -11,7 +11,7 @@ import io.kvorum.version.Record;
  * @param keepMillis the age from which a tombstone may be purged; 0 to keep all tombstones forever
  * @param underWayMillis the maximum transit time, from one node reading a record until another node has received it,
  *     including clock skew. At most a quarter of {@code keepMillis}
- * @param maxSkewMillis the maximum difference between the clocks of two nodes
+ * @param maxSkewMillis the maximum difference between the clocks of two nodes, which is twice {@code clock.maxSkewMs}
  * @param longestRequestMillis the maximum timeout that a request may specify
  * @see <a href="https://cassandra.apache.org/doc/latest/cassandra/managing/operating/compaction/tombstones.html">Tombstones
  *     in Cassandra</a>, where time alone decides

@@ -58,8 +58,8 @@ public final class ReservedKeys {
 
     /** Until when a plain write that a round found in this state could reappear; 0 if the round found none. */
     public static long plainUntilMillis(Versioned found) {
-        // A promise erases how long the values that a plain write replaced are needed, so that record reports
-        // "forever".
+        // A promise drops neededUntil, which says how long the values that a plain write replaced could come back. A
+        // record with a promise therefore reports "forever".
         return holdsPlainWrite(found) ? found.neededUntilMillis() : 0;
     }
 

@@ -114,7 +114,8 @@ public final class ClockMonitor implements TopologyListener {
     }
 
     /**
-     * Throws UNAVAILABLE if the clock is ahead, so that the members that dispute it would refuse a write's timestamp.
+     * Throws UNAVAILABLE if the clock is disputed and ahead, because the members that dispute it would refuse a write's
+     * timestamp.
      */
     public void requireNotAhead() {
         if (clock.state() == ClockState.DISPUTED && clock.offsetMillis() > 0) {

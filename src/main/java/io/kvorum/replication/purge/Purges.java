@@ -87,8 +87,8 @@ public final class Purges implements Subsystem {
         BooleanSupplier anyKey = () -> host.members().levels().isReached(Level.RETRYABLE_WRITES)
                 && ports.clock().isConfirmed();
         BooleanSupplier reserved = () -> anyKey.getAsBoolean() || reservedKeys.mayRemove();
-        // Receipts must stay for the maximum duration of a request, by every clock. A sweep already waits for the
-        // maximum skew, and half of that is enough here.
+        // Receipts must stay for the maximum duration of a request, by every clock. A sweep already waits for twice
+        // clock.maxSkewMs, and once is enough here.
         long receiptsDelay = retention.longestRequestMillis() - retention.timelyMillis();
         return List.of(
                 new ExpiredValueSweep(Expired.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),

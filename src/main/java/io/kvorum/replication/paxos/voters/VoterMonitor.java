@@ -36,8 +36,8 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class VoterMonitor {
     /**
-     * For this many beats after news or a refusal, failures are retried on every beat. A change that takes longer is
-     * reported as waiting.
+     * For this many calls of {@link #beat} after news or a refusal, failures are retried on every beat. A change that
+     * takes longer is reported as waiting.
      */
     private static final int EAGER_BEATS = 8;
 
