@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.RequestOptions;
 
-/** A source of connections to peers, with or without TLS. Used on the coordinator's event loop. */
+/** A source of connections to peers, with or without TLS. Used on the event loop of its {@link HttpWire}. */
 public interface Dialer {
     /** The dialer of a node without TLS. */
     Dialer PLAIN = (client, options, node) -> client.request(options);

@@ -15,7 +15,7 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
 /**
- * Translates TLS failures with a peer into messages that tell the operator what to fix. Each result is a
+ * Translates TLS failures with a peer into messages that tell the operator what to fix. A translated failure is a
  * {@link ConnectException}, a definite failure, because the peer has not read the call.
  */
 final class TlsFailures {

@@ -6,7 +6,8 @@ import java.util.Map;
 
 /**
  * The transport between nodes: sends one call and returns the reply, whatever its status. Production uses HTTP/1.1
- * ({@link HttpWire}). Calls are made and completed on the coordinator's event loop.
+ * ({@link HttpWire}). The coordinator's event loop and each front loop have their own instance, whose calls are made
+ * and completed on that loop.
  */
 public interface Wire {
     /**

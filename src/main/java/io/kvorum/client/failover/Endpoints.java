@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 /**
  * The client's view of the health of its endpoints, shared by calls, batches and watches. Healthy endpoints are tried
  * first, in the caller's order. Then come those that are much slower, then the sick ones, and last the unresponsive
- * ones, ordered by the backoff that they have left.
+ * ones, ordered by the backoff that they have left. An endpoint is sick if it responds, but reports a problem or has
+ * refused or delayed a call.
  *
  * <p>No endpoint is ever left out, so that a client keeps trying even after all its nodes have failed. An endpoint
  * whose backoff has ended is restored once it passes a probe. Thread-safe.

@@ -130,8 +130,9 @@ final class CallAttempt implements Outbox.Call {
     }
 
     /**
-     * Records that the request is being sent, and returns the fields that identify this attempt to the node. The window, the time within
-     * which a node may apply a write, opens only now, so that waiting for a connection does not use it up.
+     * Records that the request is being sent, and returns the fields that identify this attempt to the node. The
+     * window, the range of timestamps that a node may give this attempt of a plain write, opens only now, so that
+     * waiting for a connection does not use it up.
      */
     RequestOptions markSent(long bytes, Runnable abandonRequest) {
         abandon = abandonRequest;
@@ -152,7 +153,10 @@ final class CallAttempt implements Outbox.Call {
         return call.payload.beginAttempt(Math.max(window, Math.min(window + allowance, remaining)));
     }
 
-    /** Adjusts the {@link #rivals} of all earlier attempts: by 1 when this attempt is sent, and by -1 when it is known to have had no effect. */
+    /**
+     * Adjusts the {@link #rivals} of all earlier attempts: by 1 when this attempt is sent, and by -1 when it is known
+     * to have had no effect.
+     */
     void countAsRival(int change) {
         for (int i = pending.attempts.indexOf(this) - 1; i >= 0; i--) {
             pending.attempts.get(i).rivals += change;

@@ -72,8 +72,8 @@ public final class HttpTransport {
     private static final Clock CLOCK = new SystemClock();
 
     /**
-     * A node also returns a key's context as a header, as long as the context takes at most half of the node's own
-     * header limit.
+     * The client's limit on response headers. It is generous because a node returns a key's context as a header too, as
+     * long as the context takes at most half of the node's own header limit.
      */
     private static final int MAX_HEADER_BYTES = 64 * 1024;
     /**

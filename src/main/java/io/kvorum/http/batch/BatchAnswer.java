@@ -21,8 +21,8 @@ final class BatchAnswer implements Batch.Transport {
     /** A response below this size is held back until it is complete. */
     private static final int SHORT_BYTES = 64 * 1024;
     /**
-     * The maximum of response bytes buffered for the client. Some clients send all their items before reading the first
-     * result.
+     * The maximum number of response bytes buffered for the client. Some clients send all their items before reading
+     * the first result.
      */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 

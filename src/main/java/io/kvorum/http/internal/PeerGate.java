@@ -177,9 +177,10 @@ public final class PeerGate {
     }
 
     /**
-     * Adds the incarnations that this node knew before the call to the response; what the call itself announces is not
-     * a memory. While this node is looking for its cluster, it reveals its incarnation only to callers with its own id.
-     * Such a caller is either this node itself, or a duplicate that must not run.
+     * Adds this node's incarnation to the response, and the caller's incarnation as this node knew it before the call.
+     * The caller needs to learn what this node remembered, not what the call has just announced. While this node is
+     * looking for its cluster, it reveals its incarnation only to callers with its own id. Such a caller is either this
+     * node itself, or a duplicate that must not run.
      */
     private void tellIncarnations(Exchange exchange) {
         Incarnations told = incarnations.get();
@@ -428,8 +429,8 @@ public final class PeerGate {
     }
 
     /**
-     * Passes the caller's levels on without waiting. Every call carries them, so a caller with a different member list
-     * can be heard later.
+     * Passes the caller's levels to the coordinator without waiting. The levels of a caller with a different member
+     * list are ignored for now, which is harmless because every call carries them.
      */
     private void hearLevels(Exchange exchange, String caller) {
         String said = exchange.header(LEVEL);

@@ -105,8 +105,8 @@ public final class KeyRoutes {
     }
 
     /**
-     * Serves a long poll. Unlike a plain read, it refuses a malformed {@code If-None-Match}, and lets {@code *} match
-     * any value.
+     * Serves a long poll. Unlike a read that does not wait, it refuses a malformed {@code If-None-Match}, and lets
+     * {@code *} match any value.
      */
     private Future<Answer> getWhenChanged(Exchange exchange, Target target, Accept accept) {
         RequestOptions options = target.options(exchange, null);

@@ -114,8 +114,8 @@ final class IdleTimeout {
         }
 
         /**
-         * Closes at once. Closing through the channel waits until everything is sent, which would keep a client that
-         * never reads forever.
+         * Closes the connection at once. Closing through the channel waits until everything is sent, so a client that
+         * never reads would keep its connection forever.
          */
         @SuppressWarnings("FutureReturnValueIgnored") // the close is observed like any other
         void close() {

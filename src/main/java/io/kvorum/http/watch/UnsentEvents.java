@@ -22,7 +22,7 @@ public final class UnsentEvents {
     private final LongSupplier limit;
     private final Clock clock;
     private final IdentityHashMap<WatchEvent, Encoded> encoded = new IdentityHashMap<>();
-    /** The events that each reader holds, oldest first. */
+    /** The events that each reader holds, starting with the reader that has held its events longest. */
     private final Map<Reader, Held> held = new LinkedHashMap<>();
 
     private long bytes;
