@@ -1,7 +1,6 @@
 package io.kvorum.client;
 
 import io.kvorum.client.transport.HttpTransport;
-import io.kvorum.client.watch.ListenerThreads;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -23,11 +22,13 @@ import java.util.function.UnaryOperator;
  * {@link #close()} or on an event loop throw {@link IllegalStateException}.
  */
 public final class KvConnection implements AutoCloseable {
+    private final Duration timeout;
     private final OwnVertx own;
     private final HttpKvClient client;
     private final Listeners listeners;
 
     KvConnection(KvClientOptions options) {
+        this.timeout = options.timeout();
         this.own = new OwnVertx(options.batching());
         try {
             this.client = new HttpKvClient(new HttpTransport(own.vertx(), options));
@@ -35,8 +36,7 @@ public final class KvConnection implements AutoCloseable {
             own.vertx().close();
             throw unusableFile;
         }
-        this.listeners = new Listeners(client);
-        own.vertx().sharedData().getLocalMap(ListenerThreads.NAME).put(ListenerThreads.NAME, listeners);
+        this.listeners = new Listeners(client, own::listeners, timeout);
     }
 
     /** See {@link KvClient#get(String)}. */
@@ -227,7 +227,6 @@ public final class KvConnection implements AutoCloseable {
      */
     @Override
     public void close() {
-        own.close(client.defaultTimeout, client.watches);
-        listeners.close();
+        own.close(timeout, client.watches);
     }
 }

@@ -1,47 +1,38 @@
 package io.kvorum.client;
 
-import io.kvorum.client.watch.ListenerThreads;
-import io.kvorum.runtime.CallbackPool;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The listener threads of a {@link KvConnection}, and the code that starts watches and mirrors on them. Thread-safe. */
-final class Listeners implements ListenerThreads {
-    private final CallbackPool pool = new CallbackPool("kvorum-client-listener");
-    private final AbstractKvClient client;
+/** Starts the watches and mirrors of a {@link KvConnection}, whose listeners run outside the event loops. */
+final class Listeners {
+    private final KvClient client;
+    private final Supplier<Executor> callbacks;
+    private final Duration timeout;
 
-    Listeners(AbstractKvClient client) {
+    /** @param timeout for options that name none: a caller who blocks must not wait for ever for a cluster that is away */
+    Listeners(KvClient client, Supplier<Executor> callbacks, Duration timeout) {
         this.client = client;
+        this.callbacks = callbacks;
+        this.timeout = timeout;
     }
 
-    @Override
-    public Executor executor() {
-        return pool.forCaller();
-    }
-
-    @Override
-    public Future<Watch> watch(WatchOptions options, Consumer<WatchEvent> listener) {
+    Future<Watch> watch(WatchOptions options, Consumer<WatchEvent> listener) {
         Objects.requireNonNull(listener, "listener");
         return open(options).start(listener, toldByTheWatch -> {});
     }
 
-    @Override
-    public Future<KvMirror> mirror(WatchOptions options) {
+    Future<KvMirror> mirror(WatchOptions options) {
         Watch watch = open(KvMirror.watchOf(options));
         KvMirror mirror = new KvMirror(watch::close);
         Future<Watch> unused = watch.start(mirror::apply, mirror::end);
         return mirror.ready();
     }
 
-    /** Applies the client's timeout by default, because a blocked caller must not wait forever for a cluster that is down. */
     private Watch open(WatchOptions options) {
-        WatchOptions limited = options.timeout() == null ? options.timeout(client.defaultTimeout) : options;
-        return new Watch(client.watch(limited), executor());
-    }
-
-    void close() {
-        pool.close();
+        return new Watch(client.watch(options.timeout() == null ? options.timeout(timeout) : options), callbacks.get());
     }
 }

@@ -36,6 +36,9 @@ final class OwnVertx {
     private final Vertx vertx;
     private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
 
+    /** Listeners have their own pool, so that a flood of calls cannot make a mirror fall behind. */
+    private final CallbackPool listeners = new CallbackPool("kvorum-client-listener");
+
     /**
      * The requests in flight, which {@link #close} has to fail because a closed Vert.x fires no timeouts. They are
      * keyed by number, because an identity hash costs a call into the JVM.
@@ -117,6 +120,11 @@ final class OwnVertx {
         return stages.forCaller();
     }
 
+    /** Where the listener of a watch runs that this thread is starting. */
+    Executor listeners() {
+        return listeners.forCaller();
+    }
+
     <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Long number = begun.getAndIncrement();
@@ -153,6 +161,7 @@ final class OwnVertx {
         inFlight.values().forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
         VertxShutdown.close(vertx);
         stages.close();
+        listeners.close();
     }
 
     private static void awaitAll(Stream<CompletableFuture<?>> answers, Duration patience) {

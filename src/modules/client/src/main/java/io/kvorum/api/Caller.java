@@ -1,7 +1,7 @@
 package io.kvorum.api;
 
 import io.kvorum.client.KvConnection;
-import io.kvorum.client.watch.ListenerThreads;
+import io.kvorum.runtime.CallbackPool;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import java.time.Duration;
@@ -17,10 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs {@link Call}s, and keeps all application code off the event loops. Stages complete on the connection's
- * {@linkplain KvConnection#callbacks stage threads}, and whatever must not wait for them runs on its {@link ListenerThreads}. Thread-safe.
- */
+/** Runs {@link Call}s, and keeps all code of the application away from the event loops. Thread-safe. */
 final class Caller {
     private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
     private static final String CLOSED = "The client is closed";
@@ -28,7 +25,11 @@ final class Caller {
     private final KvConnection connection;
     private final CallListener listener;
     private final Executor executor;
-    private final ListenerThreads listenerThreads;
+    private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
+
+    /** Apart from the stages, so that a flood of calls cannot delay the news of a lost lock. */
+    private final CallbackPool listeners = new CallbackPool("kvorum-client-listener");
+
     private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
 
     @SuppressWarnings("ThreadLocalUsage") // a listener of one client may well wait for another client
@@ -44,7 +45,6 @@ final class Caller {
         this.executor = executor;
         this.connection = connection;
         this.listener = listener;
-        this.listenerThreads = ListenerThreads.of(connection.vertx());
     }
 
     <A, T> T await(Call<A, T> call) {
@@ -108,9 +108,9 @@ final class Caller {
         return stage;
     }
 
-    /** Starts a release, whose stage never queues behind those of the application. The application gets it only by {@link #handOver}. */
+    /** A stage that no stage or listener of the application can hold up. The application gets it only by {@link #handOver}. */
     CompletionStage<Void> release(String operation, Supplier<Future<Void>> request) {
-        return stage(Call.<Void, Void>write(operation, request, done -> null), listenerThreads.executor());
+        return stage(Call.<Void, Void>write(operation, request, done -> null), connection.callbacks());
     }
 
     /** The outcome of a {@link #release} as a stage like all others. */
@@ -120,7 +120,7 @@ final class Caller {
 
     /** No event loop calls the application's executor, because that may block or run the task on the spot. */
     private Executor stageExecutor() {
-        Executor own = connection.callbacks();
+        Executor own = stages.forCaller();
         return task -> own.execute(() -> {
             try {
                 executor.execute(task);
@@ -147,7 +147,7 @@ final class Caller {
 
     /** Runs code of the application on a thread that may block. */
     void callBack(Runnable task) {
-        listenerThreads.executor().execute(task);
+        listeners.forCaller().execute(task);
     }
 
     /** Runs a listener of an election. The client underneath waits for it before it lets a candidate go. */
@@ -225,5 +225,7 @@ final class Caller {
         List.copyOf(atClose).forEach(Runnable::run);
         connection.close();
         closed = true;
+        stages.close();
+        listeners.close();
     }
 }

@@ -1,11 +1,11 @@
 package io.kvorum.api;
 
 import io.kvorum.client.AddResult;
+import io.kvorum.client.AsyncKvConnection;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.RawClient;
-import io.kvorum.client.watch.ListenerThreads;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSharedData;
@@ -24,10 +24,9 @@ import java.util.stream.IntStream;
 
 /** Says for each method, once for its blocking and its asynchronous form, what the client underneath is asked. */
 final class Calls {
-    private final KvConnection connection;
     private final KvClient client;
     private final RawClient raw;
-    private final ListenerThreads listeners;
+    private final AsyncKvConnection listeners;
     private final Quorums quorums;
     private final KvSharedData shared;
     private final Conversion conversion;
@@ -40,10 +39,9 @@ final class Calls {
             Quorums quorums,
             Conversion conversion,
             Caller caller) {
-        this.connection = connection;
         this.client = client;
         this.raw = raw;
-        this.listeners = ListenerThreads.of(connection.vertx());
+        this.listeners = connection.async();
         this.quorums = quorums;
         this.shared = KvSharedData.create(connection);
         this.conversion = conversion;
@@ -173,8 +171,8 @@ final class Calls {
 
     Call<?, Watch> watch(WatchOptions options, Consumer<WatchEvent> listener) {
         Objects.requireNonNull(listener, "listener");
-        Supplier<Future<io.kvorum.client.Watch>> request =
-                () -> listeners.watch(options.forWatch(), event -> listener.accept(new WatchEvent(event, conversion)));
+        Supplier<Future<io.kvorum.client.Watch>> request = () -> Future.fromCompletionStage(
+                listeners.watch(options.forWatch(), event -> listener.accept(new WatchEvent(event, conversion))));
         return Call.<io.kvorum.client.Watch, Watch>read("watch", request, RunningWatch::new)
                 .discarding(io.kvorum.client.Watch::close);
     }
@@ -182,7 +180,7 @@ final class Calls {
     Call<?, Mirror> mirror(WatchOptions options) {
         return Call.<KvMirror, Mirror>read(
                         "mirror",
-                        () -> listeners.mirror(options.forWatch()),
+                        () -> Future.fromCompletionStage(listeners.mirror(options.forWatch())),
                         mirror -> new RunningMirror(mirror, conversion))
                 .discarding(KvMirror::close);
     }
@@ -206,7 +204,7 @@ final class Calls {
 
     /** No job has run under this lock, so it must not keep others out for its {@link LockOptions#atLeast}. */
     private void releaseUnused(String name, KvLock lock) {
-        Caller.logFailedRelease(name, connection.async().stage(lock.unlockNow()));
+        Caller.logFailedRelease(name, listeners.stage(lock.unlockNow()));
     }
 
     Call<?, Optional<String>> leader(String name) {
