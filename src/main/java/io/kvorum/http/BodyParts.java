@@ -37,12 +37,14 @@ final class BodyParts {
             if (next == parts.size()) {
                 return response.end(together);
             }
-            response.write(together);
+            Future<Void> write = response.write(together);
             if (response.writeQueueFull()) {
                 int rest = next;
                 Promise<Void> written = Promise.promise();
-                response.drainHandler(
-                        drained -> writeParts(response, parts, rest).onComplete(written));
+                response.drainHandler(drained ->
+                        writeParts(response, parts, rest).onComplete(written::tryComplete, written::tryFail));
+                // A connection that closes never drains, but it fails the writes that were queued.
+                write.onFailure(written::tryFail);
                 return written.future();
             }
         }
