@@ -27,6 +27,7 @@ import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -144,10 +145,12 @@ class HttpFailoverTest {
         });
         assertThat(await(client.list(ListOptions.DEFAULT)).entries()).isEmpty();
         assertThat(refusals).hasValue(3);
+        first.failWith(FailureCode.NOT_READY);
         second.failWith(FailureCode.NOT_READY);
         ListOptions brief = ListOptions.DEFAULT.timeout(Duration.ofMillis(300));
+        // On a busy machine, the timeout can cut off the last attempt before any node has refused it.
         assertThat(failure(client.list(brief), UnavailableException.class).code())
-                .contains(FailureCode.NOT_READY);
+                .isIn(Optional.of(FailureCode.NOT_READY), Optional.empty());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.kvorum.client.RejectedException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ExceptionsTest {
@@ -15,7 +16,10 @@ class ExceptionsTest {
         URL[] classes = {Exceptions.class.getProtectionDomain().getCodeSource().getLocation()};
         try (URLClassLoader fresh = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
             Class<?> failure = fresh.loadClass(Failure.class.getName());
-            var constructor = failure.getDeclaredConstructors()[0];
+            var constructor = Stream.of(failure.getDeclaredConstructors())
+                    .filter(candidate -> candidate.getParameterCount() == 5)
+                    .findAny()
+                    .orElseThrow();
             Method rejected = fresh.loadClass(Exceptions.class.getName()).getDeclaredMethod("rejected", failure);
             constructor.setAccessible(true);
             rejected.setAccessible(true);
