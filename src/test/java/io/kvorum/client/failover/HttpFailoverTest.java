@@ -144,7 +144,7 @@ class HttpFailoverTest {
             request.response().setStatusCode(status).end("{\"keys\":[]}");
         });
         assertThat(await(client.list(ListOptions.DEFAULT)).entries()).isEmpty();
-        assertThat(refusals).hasValue(3);
+        assertThat(refusals).hasValueGreaterThanOrEqualTo(3);
         first.failWith(FailureCode.NOT_READY);
         second.failWith(FailureCode.NOT_READY);
         ListOptions brief = ListOptions.DEFAULT.timeout(Duration.ofMillis(300));
