@@ -53,7 +53,7 @@ class MutantIT {
     private static final Long FROM = Long.getLong("mutant.from");
     private static final Logger LOGS = (Logger) LoggerFactory.getLogger("io.kvorum");
     private static final Mutant HARMLESS = Mutant.of("harmless", "Nothing is wrong.")
-            .in("quorum/Ballot.java", "succeeded++;", "succeeded += 1;")
+            .in("quorum/ReplicaResponses.java", "succeeded++;", "succeeded += 1;")
             .caughtBySeed(1, Promise.NO_SURPRISE);
 
     @TempDir
@@ -187,7 +187,7 @@ class MutantIT {
     }
 
     private static void assertRefused(String snippet, String replacement, String message) {
-        Mutant mutant = Mutant.of("unfit", "It does not fit.").in("quorum/Ballot.java", snippet, replacement);
+        Mutant mutant = Mutant.of("unfit", "It does not fit.").in("quorum/ReplicaResponses.java", snippet, replacement);
         assertThatThrownBy(() -> hunt.of(mutant, new long[] {1}))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining(message);

@@ -22,13 +22,13 @@ class MutantSampleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "src/main/java/io/kvorum/quorum/Ballot.java, 10",
+        "src/main/java/io/kvorum/quorum/ReplicaResponses.java, 10",
         "src/test/java/io/kvorum/quorum/WriteTallyTest.java, 10",
         "src/main/java/io/kvorum/version/Ballot.java, 1"
     })
     void every_sample_has_a_mutant_whose_source_or_test_has_changed(String changed, long samples) {
         Mutant mutant = Mutant.of("any", "It is an example.")
-                .in("quorum/Ballot.java", "", "")
+                .in("quorum/ReplicaResponses.java", "", "")
                 .caughtByTest("quorum.WriteTallyTest#one_test", "it is an example");
         assertThat(samplesOfTenWith(mutant, changed)).isEqualTo(samples);
     }
