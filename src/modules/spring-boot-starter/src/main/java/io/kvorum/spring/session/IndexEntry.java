@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 record IndexEntry(String principal, long nonce, Instant written, Duration timeout) {
     private static final Duration MIN_MARGIN = Duration.ofSeconds(10);
-    private static final Duration GREATEST_MARGIN = Duration.ofHours(1);
+    private static final Duration MAX_MARGIN = Duration.ofHours(1);
 
     Optional<Duration> ttl() {
         return SessionData.ttl(timeout).map(margin()::plus);
@@ -28,6 +28,6 @@ record IndexEntry(String principal, long nonce, Instant written, Duration timeou
     }
 
     Duration margin() {
-        return Collections.min(List.of(GREATEST_MARGIN, Collections.max(List.of(MIN_MARGIN, timeout))));
+        return Collections.min(List.of(MAX_MARGIN, Collections.max(List.of(MIN_MARGIN, timeout))));
     }
 }
