@@ -51,6 +51,7 @@ class ArchitectureTest {
             "json",
             "port",
             "version",
+            "paxos",
             "ring",
             "quorum",
             "request",
@@ -264,7 +265,7 @@ class ArchitectureTest {
         Pattern published = Pattern.compile(".*\\.(CoordinatorService\\.(members|peers|paxos|storage)"
                 + "|Members\\.(levels|startup)|LevelMonitor\\.(levels|isReached)|StartupGate\\.(isOver|requireOpen)"
                 + "|Peers\\.(settings|link|isLearning|tellsOf)"
-                + "|Paxos\\.proposer|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
+                + "|PaxosCoordinator\\.requirePossible|OwnStorage\\.onFrontLoop)");
         noClasses()
                 .that()
                 .haveNameMatching(

@@ -6,8 +6,8 @@ import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Layout;
@@ -71,17 +71,17 @@ public final class CoordinatorMessages {
     /** A read repair that a departed node delegates to this one. Completes when W replicas hold what a read finds. */
     public record RepairKey(String key) implements AboutKey<Void> {}
 
-    /** Paxos steps from another node's proposer, on which this node votes as an acceptor. */
-    public record CastVotes(List<Step> steps) implements AboutKeys<List<Vote>> {}
+    /** The Paxos messages of another node, on which this node's acceptor is to vote. */
+    public record CastVotes(List<PaxosMessage> messages) implements AboutKeys<List<Vote>> {}
 
     /**
-     * Another replica queues for the turn of a key; answered when the turn is lent to it.
+     * A node of 0.4.0 or 0.5.0 asks this one to hold back its rounds of a key. The response says that it does.
      *
      * @param deadlineNanos on this node's monotonic clock
      */
     public record BorrowTurn(String key, long deadlineNanos) implements AboutNode<Void> {}
 
-    /** The lender's question whether a round of the key still runs here in a borrowed turn. */
+    /** A node of 0.4.0 or 0.5.0 asks whether this one uses a turn that it has borrowed. The response is always no. */
     public record UsesTurn(String key) implements AboutNode<Boolean> {}
 
     /** Purges tombstones, or asks whether they may be purged. {@link PurgeRequest} describes the response. */

@@ -4,8 +4,8 @@ import io.kvorum.bus.BusMessage.AboutKey;
 import io.kvorum.bus.BusMessage.AboutKeys;
 import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
@@ -75,11 +75,12 @@ public sealed interface StorageMessages {
     public record MintDot(String key) implements StorageMessages, AboutKey<Dot> {}
 
     /**
-     * Applies Paxos steps as an acceptor. Completes when their changes are on disk.
+     * Has the acceptor vote on Paxos messages. The response comes when the votes are on disk.
      *
-     * @param maxBytes once the records in the votes reach this size, the remaining steps are refused
+     * @param maxBytes reads and prepares are refused once the records in the earlier votes add up to this size
      */
-    public record TakeSteps(List<Step> steps, long maxBytes) implements StorageMessages, AboutKeys<List<Vote>> {}
+    public record StoreVotes(List<PaxosMessage> messages, long maxBytes)
+            implements StorageMessages, AboutKeys<List<Vote>> {}
 
     /** Merges records from other replicas. Completes when they are on disk. */
     public record Merge(List<Record> records) implements StorageMessages, AboutKeys<MergeResults> {}

@@ -3,14 +3,14 @@ package io.kvorum.peer;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.protocol.WatchCalls;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
@@ -44,10 +44,10 @@ final class PeerLink {
     private final PeerBatcher<Record, Void> largeStores;
 
     private final PeerBatcher<FetchCodec.Asked, Record> fetches;
-    private final PeerBatcher<Step, Vote> steps;
-    private final PeerBatcher<Step, Vote> largeSteps;
-    /** A separate batcher for Paxos reads, which need no disk write and must not wait behind steps that do. */
-    private final PeerBatcher<Step, Vote> looks;
+    private final PeerBatcher<PaxosMessage, Vote> paxosWrites;
+    private final PeerBatcher<PaxosMessage, Vote> largePaxosWrites;
+    /** A separate batcher for Paxos reads, which need no disk write and must not wait behind messages that do. */
+    private final PeerBatcher<PaxosMessage, Vote> paxosReads;
 
     private final long timeoutMillis;
     private Future<?> probe = Future.succeededFuture();
@@ -75,9 +75,9 @@ final class PeerLink {
         this.stores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.largeStores = newBatcher(PeerCalls.REPLICATE, record -> record.line().length + 1, soon, settings);
         this.fetches = newBatcher(PeerCalls.FETCH, FetchCodec.Asked::length, soon, settings);
-        this.steps = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
-        this.looks = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
-        this.largeSteps = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.paxosWrites = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.paxosReads = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
+        this.largePaxosWrites = newBatcher(PeerCalls.VOTE, VoteCodec::length, soon, settings);
     }
 
     private <I, O> PeerBatcher<I, O> newBatcher(
@@ -119,10 +119,11 @@ final class PeerLink {
                         failure == FetchCodec.PUT_OFF ? fetch(key, held, deadlineNanos) : Future.failedFuture(failure));
     }
 
-    Future<Vote> vote(Step step, long deadlineNanos) {
-        PeerBatcher<Step, Vote> batcher =
-                step.isRead() ? looks : VoteCodec.length(step) > Record.SMALL_BYTES ? largeSteps : steps;
-        return ifAdmitted(() -> batcher.submit(step, deadlineNanos));
+    Future<Vote> vote(PaxosMessage message, long deadlineNanos) {
+        PeerBatcher<PaxosMessage, Vote> batcher = message instanceof PaxosMessage.Read
+                ? paxosReads
+                : VoteCodec.length(message) > Record.SMALL_BYTES ? largePaxosWrites : paxosWrites;
+        return ifAdmitted(() -> batcher.submit(message, deadlineNanos));
     }
 
     Future<WriteAnswer> forward(WriteRequest request) {
@@ -223,9 +224,9 @@ final class PeerLink {
         stores.failWaiting(peer.down());
         largeStores.failWaiting(peer.down());
         fetches.failWaiting(peer.down());
-        steps.failWaiting(peer.down());
-        largeSteps.failWaiting(peer.down());
-        looks.failWaiting(peer.down());
+        paxosWrites.failWaiting(peer.down());
+        largePaxosWrites.failWaiting(peer.down());
+        paxosReads.failWaiting(peer.down());
     }
 
     /** Whether the last call succeeded. If it did not, pings detect when the peer is back. */
@@ -245,8 +246,8 @@ final class PeerLink {
         return stores.waiting()
                 + largeStores.waiting()
                 + fetches.waiting()
-                + steps.waiting()
-                + largeSteps.waiting()
-                + looks.waiting();
+                + paxosWrites.waiting()
+                + largePaxosWrites.waiting()
+                + paxosReads.waiting();
     }
 }

@@ -3,11 +3,11 @@ package io.kvorum.peer;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.WatchCalls;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Replicas;
@@ -80,20 +80,12 @@ public final class PeerReplicas {
         return via(node, link -> link.ask(PeerCalls.REPAIR, key, remaining(deadlineNanos)));
     }
 
-    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
-        return via(node, link -> link.vote(step, deadlineNanos));
+    public Future<Vote> vote(String node, PaxosMessage message, long deadlineNanos) {
+        return via(node, link -> link.vote(message, deadlineNanos));
     }
 
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
         return via(node, link -> link.ask(PeerCalls.READ, key, remaining(deadlineNanos)));
-    }
-
-    public Future<Void> borrowTurn(String node, String key, long deadlineNanos) {
-        return via(node, link -> link.ask(PeerCalls.BORROW_TURN, key, remaining(deadlineNanos)));
-    }
-
-    public Future<Boolean> usesTurn(String node, String key) {
-        return via(node, link -> link.ask(PeerCalls.USES_TURN, key, link.timeoutMillis()));
     }
 
     public void probe(String node) {

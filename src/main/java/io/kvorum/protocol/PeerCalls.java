@@ -25,11 +25,11 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.protocol.Answerer.ByHand;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.purge.PurgeRequest;
@@ -197,7 +197,7 @@ public final class PeerCalls {
                     Route.JSON,
                     nothing -> null));
 
-    /** The sender queues for the turn of a key whose rounds queue at the other. Answered when it has the turn. */
+    /** Sent only by 0.4.0 and 0.5.0: asks a key's home to hold back its rounds. The response says that it does. */
     public static final PeerCall<String, Void> BORROW_TURN = new PeerCall<>(
             Route.post("/internal/borrow-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
@@ -208,7 +208,7 @@ public final class PeerCalls {
                     Route.JSON,
                     nothing -> null));
 
-    /** Whether the other still uses a turn of this key that it has borrowed. */
+    /** Sent only by 0.4.0 and 0.5.0: asks whether the receiver uses a borrowed turn, which later builds never do. */
     public static final PeerCall<String, Boolean> USES_TURN = new PeerCall<>(
             Route.post("/internal/uses-turn", Route.JSON, config -> VoteCodec.MAX_HEAD),
             key -> Buffer.buffer(ForwardCodec.encodeRead(key)),
@@ -219,14 +219,14 @@ public final class PeerCalls {
                     Route.JSON,
                     uses -> uses.toString().getBytes(StandardCharsets.US_ASCII)));
 
-    /** Sends Paxos steps to an acceptor, and returns its votes. */
-    public static final PeerCall<List<Step>, List<Future<Vote>>> VOTE = new PeerCall<>(
+    /** Paxos messages to vote on. */
+    public static final PeerCall<List<PaxosMessage>, List<Future<Vote>>> VOTE = new PeerCall<>(
             Route.post(
                     "/internal/vote",
                     Route.LINES,
                     config -> Math.max(batchOrRecord(config), config.limits().valueJsonBytes() + VoteCodec.MAX_HEAD)),
             VoteCodec::encodeRequest,
-            (steps, body) -> VoteCodec.decodeAnswer(body, steps),
+            (messages, body) -> VoteCodec.decodeAnswer(body, messages),
             ByPart.of(
                     CastVotes.class,
                     (body, rules, deadline) -> new CastVotes(VoteCodec.decodeRequest(body, rules)),

@@ -7,10 +7,14 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.json.fast.ByteScan;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.Base;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.PaxosMessage.Prepare;
+import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
+import io.kvorum.paxos.PaxosMessage.Proposal;
+import io.kvorum.paxos.Vote;
 import io.kvorum.request.RequestRules;
-import io.kvorum.version.Base;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
@@ -24,21 +28,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Steps of rounds and the votes on them, on the wire. Each has two lines: a head, and a record or {@code null}.
+ * The wire format of Paxos messages and votes. Each has two lines: a head, and a record or {@code null}.
  *
- * <pre>{"list":"…","key":"hello"}                                   looks
- * {"list":"…","key":"hello","promise":"1763846033123.00000"}   reserves; "turn":"borrow" asks for the key's turn too
- * {"list":"…"}                                                 writes the record
- * {"list":"…","afterValue":"1763846033120.00000"}              reserves and writes, see {@link Base}; or "afterNone"
+ * <pre>{"list":"…","key":"hello"}                                   Read
+ * {"list":"…","key":"hello","promise":"1763846033123.00000"}   Prepare; "turn" from earlier builds is ignored
+ * {"list":"…"}                                                 Accept, with the record
+ * {"list":"…","afterValue":"1763846033120.00000"}              PrepareAndAccept, see {@link Base}; or "afterNone"
  *
- * {"clock":"1763846033124"}                yes, with the record that the node held
- * {"clock":"1763846033124","floor":"…"}    the same to a reservation, from a node that has a promise floor
- * {"later":"1763846033125.00000"}          the round is too old
- * {"ok":false,"code":"…","detail":"…"}     the node cannot vote</pre>
+ * {"clock":"1763846033124"}                State or Promised, with the record that the node held; or Accepted
+ * {"clock":"1763846033124","floor":"…"}    Promised, by a node that has a promise floor
+ * {"later":"1763846033125.00000"}          Rejected
+ * {"ok":false,"code":"…","detail":"…"}     Failed</pre>
  *
- * <p>Builds before 0.4.0 refuse a whole call in which a step names a base.
+ * <p>Builds before 0.4.0 refuse a whole call in which a message names a base.
  */
 public final class VoteCodec {
     private static final int HEAD_WITHOUT_KEY = 160;
@@ -50,7 +55,7 @@ public final class VoteCodec {
     private static final byte[] NULL = "null\n".getBytes(StandardCharsets.US_ASCII);
     private static final String AFTER_VALUE = "afterValue";
     private static final String AFTER_NONE = "afterNone";
-    private static final JsonShape STEP = new JsonShape(
+    private static final JsonShape MESSAGE = new JsonShape(
             "The Paxos message",
             "{\"list\": \"…\", \"key\": \"…\"}",
             Map.of(
@@ -71,29 +76,37 @@ public final class VoteCodec {
 
     private VoteCodec() {}
 
-    /** Bytes that a step takes in a body, at most. */
-    public static int length(Step step) {
+    /** The maximum size of a message in a body, in bytes. */
+    public static int length(PaxosMessage message) {
         return HEAD_WITHOUT_KEY
-                + (step.record() == null
-                        ? ESCAPED * step.key().length()
-                        : step.record().line().length);
+                + (message instanceof Proposal proposal
+                        ? proposal.record().line().length
+                        : ESCAPED * message.key().length());
     }
 
     /** The request's body. */
-    public static Buffer encodeRequest(List<Step> steps) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream(2 * HEAD_WITHOUT_KEY * steps.size());
-        for (Step step : steps) {
-            add(body, "{\"list\":\"" + step.list() + (step.borrowsTurn() ? "\",\"turn\":\"borrow" : ""));
-            Base base = step.base();
-            if (base != null) {
-                add(body, "\",\"" + (base.hasValue() ? AFTER_VALUE : AFTER_NONE) + "\":\"" + base.round());
+    public static Buffer encodeRequest(List<PaxosMessage> messages) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream(2 * HEAD_WITHOUT_KEY * messages.size());
+        for (PaxosMessage message : messages) {
+            add(body, "{\"list\":\"" + message.voterList());
+            if (message instanceof PrepareAndAccept combined) {
+                addBase(body, combined.base());
+            } else if (message instanceof PaxosMessage.Probe) {
+                addBase(body, Base.NONE);
             }
-            if (step.record() == null) {
+            if (message instanceof Proposal proposal) {
+                add(body, "\"}\n");
+                addRecord(body, Optional.of(proposal.record()));
+            } else {
                 add(body, "\",\"key\":\"");
-                body.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(step.key()));
+                body.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(message.key()));
+                add(
+                        body,
+                        message instanceof Prepare prepare
+                                ? "\",\"promise\":\"" + prepare.ballot() + "\"}\n"
+                                : "\"}\n");
+                body.writeBytes(NULL);
             }
-            add(body, step.promise() == null ? "\"}\n" : "\",\"promise\":\"" + step.promise() + "\"}\n");
-            addRecord(body, step.record());
         }
         return Buffer.buffer(body.toByteArray());
     }
@@ -101,37 +114,36 @@ public final class VoteCodec {
     /**
      * Reads a request's body.
      *
-     * @throws KvorumException when any step breaks a rule
+     * @throws KvorumException if any message breaks a rule
      */
-    public static List<Step> decodeRequest(byte[] body, RequestRules rules) {
-        List<Step> steps = new ArrayList<>();
+    public static List<PaxosMessage> decodeRequest(byte[] body, RequestRules rules) {
+        List<PaxosMessage> messages = new ArrayList<>();
         try {
             int from = 0;
             while (from < body.length) {
                 int middle = ByteScan.indexOf(body, from, body.length, (byte) '\n');
                 require(middle < body.length, "the second line (a record or null) is missing");
                 int end = ByteScan.indexOf(body, middle + 1, body.length, (byte) '\n');
-                JsonFields head = STEP.read(Arrays.copyOfRange(body, from, middle));
-                Step step = step(head, record(Arrays.copyOfRange(body, middle + 1, end)), rules);
-                steps.add(head.has("turn") ? step.borrowingTurn() : step);
+                JsonFields head = MESSAGE.read(Arrays.copyOfRange(body, from, middle));
+                messages.add(message(head, record(Arrays.copyOfRange(body, middle + 1, end)), rules));
                 from = end + 1;
             }
-            return steps;
+            return messages;
         } catch (MalformedRecordException | IllegalArgumentException e) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
-                    "Paxos message " + (steps.size() + 1) + " in the batch is malformed: " + e.getMessage());
+                    "Paxos message " + (messages.size() + 1) + " in the batch is malformed: " + e.getMessage());
         }
     }
 
-    private static Step step(JsonFields head, Record record, RequestRules rules) {
+    private static PaxosMessage message(JsonFields head, Record record, RequestRules rules) {
         String list = head.text("list");
         require(list != null, "\"list\" is missing");
         if (record == null) {
             String key = rules.key(head.text("key"));
             return head.has("promise")
-                    ? Step.prepare(list, key, HybridTimestamp.parse(head.text("promise")))
-                    : Step.read(list, key);
+                    ? new Prepare(list, key, HybridTimestamp.parse(head.text("promise")))
+                    : new PaxosMessage.Read(list, key);
         }
         rules.key(record.key());
         Versioned written = record.versioned();
@@ -143,60 +155,63 @@ public final class VoteCodec {
         boolean hasValue = head.has(AFTER_VALUE);
         String after = head.text(hasValue ? AFTER_VALUE : AFTER_NONE);
         return after == null
-                ? Step.accept(list, record)
-                : Step.combined(list, record, new Base(HybridTimestamp.parse(after), hasValue));
+                ? new Accept(list, record)
+                : new PrepareAndAccept(list, record, new Base(HybridTimestamp.parse(after), hasValue));
     }
 
-    /** The answer's body. */
+    /** The response's body. */
     public static byte[] encodeAnswer(List<Vote> votes) {
         ByteArrayOutputStream body = new ByteArrayOutputStream(HEAD_WITHOUT_KEY * votes.size());
         for (Vote vote : votes) {
-            if (vote.failure() != null) {
-                body.writeBytes(ResultLines.encode(vote.failure()));
-            } else {
+            if (vote instanceof Vote.Granted granted) {
+                long floor = vote instanceof Vote.Promised promised ? promised.floorMillis() : 0;
                 add(
                         body,
-                        (vote.isYes() ? "{\"clock\":\"" + vote.clockMillis() : "{\"later\":\"" + vote.later())
-                                + (vote.floorMillis() == 0 ? "" : "\",\"floor\":\"" + vote.floorMillis())
+                        "{\"clock\":\"" + granted.clockMillis() + (floor == 0 ? "" : "\",\"floor\":\"" + floor)
                                 + "\"}\n");
+                addRecord(body, granted.held());
+            } else if (vote instanceof Vote.Rejected rejected) {
+                add(body, "{\"later\":\"" + rejected.highestSeen() + "\"}\nnull\n");
+            } else {
+                body.writeBytes(ResultLines.encode(((Vote.Failed) vote).cause()));
+                body.writeBytes(NULL);
             }
-            addRecord(body, vote.held());
         }
         return body.toByteArray();
     }
 
     /**
-     * Reads an answer's body; a vote that is not readable is a failed one.
+     * Reads a response's body; an unreadable vote counts as failed.
      *
-     * @throws KvorumException OUTCOME_UNKNOWN when there is not one for each step
+     * @throws KvorumException OUTCOME_UNKNOWN unless there is one vote for each message
      */
-    public static List<Future<Vote>> decodeAnswer(Buffer body, List<Step> steps) {
-        List<byte[]> lines = ResultLines.split(body, 2 * steps.size());
-        List<Future<Vote>> votes = new ArrayList<>(steps.size());
-        for (int i = 0; i < steps.size(); i++) {
-            votes.add(Future.succeededFuture(
-                    vote(lines.get(2 * i), lines.get(2 * i + 1), steps.get(i).key())));
+    public static List<Future<Vote>> decodeAnswer(Buffer body, List<PaxosMessage> messages) {
+        List<byte[]> lines = ResultLines.split(body, 2 * messages.size());
+        List<Future<Vote>> votes = new ArrayList<>(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            votes.add(Future.succeededFuture(vote(lines.get(2 * i), lines.get(2 * i + 1), messages.get(i))));
         }
         return votes;
     }
 
-    private static Vote vote(byte[] first, byte[] second, String key) {
+    private static Vote vote(byte[] first, byte[] second, PaxosMessage message) {
         if (ResultLines.isFailure(first)) {
-            return Vote.failed(ResultLines.failure(first));
+            return Vote.Failed.of(ResultLines.failure(first));
         }
         try {
             JsonFields head = VOTE.read(first);
             if (head.has("later")) {
-                return Vote.overtakenBy(HybridTimestamp.parse(head.text("later")));
+                return new Vote.Rejected(HybridTimestamp.parse(head.text("later")));
             }
-            Record held = record(second);
-            require(held == null || held.key().equals(key), "it contains data for the wrong key");
-            return Vote.promised(
-                    held,
-                    Long.parseLong(head.text("clock")),
-                    head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
+            Optional<Record> held = Optional.ofNullable(record(second));
+            require(held.isEmpty() || held.get().key().equals(message.key()), "it contains data for the wrong key");
+            long clock = Long.parseLong(head.text("clock"));
+            if (message instanceof Prepare) {
+                return new Vote.Promised(held, clock, head.has("floor") ? Long.parseLong(head.text("floor")) : 0);
+            }
+            return message instanceof Proposal ? new Vote.Accepted(clock) : new Vote.State(held, clock);
         } catch (MalformedRecordException | IllegalArgumentException | KvorumException e) {
-            return Vote.failed(new KvorumException(
+            return new Vote.Failed(new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN, "The node's response is invalid (" + e.getMessage() + ")"));
         }
     }
@@ -205,11 +220,15 @@ public final class VoteCodec {
         return ResultLines.is(line, NULL) ? null : RecordCodec.decode(line);
     }
 
-    private static void addRecord(ByteArrayOutputStream body, Record recordOrNull) {
-        if (recordOrNull == null) {
+    private static void addBase(ByteArrayOutputStream body, Base base) {
+        add(body, "\",\"" + (base.hasValue() ? AFTER_VALUE : AFTER_NONE) + "\":\"" + base.ballot());
+    }
+
+    private static void addRecord(ByteArrayOutputStream body, Optional<Record> record) {
+        if (record.isEmpty()) {
             body.writeBytes(NULL);
         } else {
-            body.writeBytes(recordOrNull.line());
+            body.writeBytes(record.get().line());
             body.write('\n');
         }
     }

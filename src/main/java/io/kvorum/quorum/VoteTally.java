@@ -1,17 +1,20 @@
 package io.kvorum.quorum;
 
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Vote;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The votes of a key's replicas on one {@link Step}, one of each, and what follows from them. Not thread-safe. */
+/** Counts the votes of a key's acceptors on one Paxos message, and merges the states that they report. Not thread-safe. */
 public final class VoteTally {
     private final Quorum quorum;
     private final ReplicaResponses responses;
@@ -25,8 +28,10 @@ public final class VoteTally {
     private HybridTimestamp overtakenBy = HybridTimestamp.ZERO;
 
     /**
-     * @param wallMillis the coordinator's clock
-     * @param maxSkewMillis a clock that is further ahead is wrong, and must end no values
+     * Begins a tally without votes.
+     *
+     * @param wallMillis the proposer's clock
+     * @param maxSkewMillis an acceptor's clock that is further ahead is wrong, and must not expire any value
      */
     public VoteTally(Quorum quorum, long wallMillis, long maxSkewMillis) {
         this.quorum = quorum;
@@ -36,22 +41,26 @@ public final class VoteTally {
     }
 
     public void count(String node, Vote vote) {
-        if (vote.isYes()) {
+        if (vote instanceof Vote.Granted granted) {
             responses.succeed(node);
-            promiseFloorMillis = Math.max(promiseFloorMillis, vote.floorMillis());
-            add(vote.held() == null ? Versioned.empty() : vote.held().versioned());
-            if (vote.clockMillis() <= believedMillis) {
-                nowMillis = Math.max(nowMillis, vote.clockMillis());
+            if (vote instanceof Vote.Promised promised) {
+                promiseFloorMillis = Math.max(promiseFloorMillis, promised.floorMillis());
+            }
+            add(granted.held().map(Record::versioned).orElse(Versioned.empty()));
+            if (granted.clockMillis() <= believedMillis) {
+                nowMillis = Math.max(nowMillis, granted.clockMillis());
             }
             return;
         }
         responses.fail(node);
-        if (vote.failure() != null) {
-            failures.put(node, vote.failure());
-        } else if (vote.later().millis() > believedMillis) {
-            farAhead.put(node, vote.later());
+        if (vote instanceof Vote.Rejected rejected) {
+            if (rejected.highestSeen().millis() > believedMillis) {
+                farAhead.put(node, rejected.highestSeen());
+            } else {
+                overtakenBy = overtakenBy.max(rejected.highestSeen());
+            }
         } else {
-            overtakenBy = overtakenBy.max(vote.later());
+            failures.put(node, ((Vote.Failed) vote).cause());
         }
     }
 
@@ -77,40 +86,40 @@ public final class VoteTally {
         return responses.required();
     }
 
-    /** The replicas that said yes, in preference order. */
+    /** The acceptors that granted the message, in preference order. */
     public List<String> agreed() {
         return responses.in(ReplicaResponses.State.SUCCEEDED);
     }
 
-    /** The join of what they held; legal once one said yes. */
+    /** The merge of the states that the acceptors reported. Defined once one has granted the message. */
     public Versioned merged() {
         return merged;
     }
 
-    /** What time it is by the latest of their clocks. */
+    /** The time by the fastest plausible clock among the proposer and these acceptors. */
     public long nowMillis() {
         return nowMillis;
     }
 
-    /** The highest of their promise floors: what a round wrote up to then may have been purged. */
+    /** The highest promise floor in the promises. What a round wrote up to then may have been purged. */
     public long promiseFloorMillis() {
         return promiseFloorMillis;
     }
 
-    /** Whether what they hold may be told as it is: no later round can find anything older, and no slower clock brings it back. */
+    /** Whether the merged state may be shown as it is: no later round can find an older one, and no slower clock revives it. */
     public boolean isSettled() {
         boolean open = merged.promised().compareTo(merged.maxTimestamp()) > 0;
         Sibling last = merged.last();
-        boolean ended = last != null && !last.isTombstone() && last.isOver(nowMillis);
-        return alike && !open && !ended;
+        boolean expired = last != null && !last.isTombstone() && last.isOver(nowMillis);
+        return alike && !open && !expired;
     }
 
-    /** Whether a replica knows of a later round or write, which the next round can exceed. */
+    /** Whether an acceptor has rejected the ballot for a higher one, which the next round can exceed. */
     public boolean isOvertaken() {
         return overtakenBy.packed() > 0;
     }
 
-    /** What the next round has to exceed. A timestamp of a wrong clock counts only if there is no majority without it. */
+    /** What the next ballot has to exceed. A timestamp of a wrong clock counts only if there is no majority without it. */
     public HybridTimestamp floor() {
         return !farAhead.isEmpty()
                         && !quorum.isMetBy(node -> !farAhead.containsKey(node) && !failures.containsKey(node))
@@ -118,10 +127,10 @@ public final class VoteTally {
                 : overtakenBy;
     }
 
-    /** A failure for which this holds, if so many replicas had such a one that the others are too few; else null. */
-    public KvorumException decisiveFailure(Predicate<KvorumException> lasting) {
+    /** A lasting failure, if so many acceptors have had one that the others cannot make up the quorum. */
+    public Optional<KvorumException> decisiveFailure(Predicate<KvorumException> lasting) {
         return quorum.isMetBy(node -> !failures.containsKey(node) || !lasting.test(failures.get(node)))
-                ? null
-                : failures.values().stream().filter(lasting).findFirst().orElse(null);
+                ? Optional.empty()
+                : failures.values().stream().filter(lasting).findFirst();
     }
 }

@@ -15,11 +15,11 @@ import io.kvorum.request.WriteRequest;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** Turns a client's request into calls to the key's replicas and their answers into one answer. */
+/** The coordinator of Dynamo: turns a client's request into calls to the key's replicas, and their responses into one. */
 public final class Coordinator {
     /**
-     * Less time is too little to tell anything: a disk or a processor that is well may need as long for once. When such a deadline
-     * passes, that is the client's doing.
+     * The shortest deadline whose expiry says something about the cluster. A healthy disk or processor can take this long
+     * now and then, so a request with less time counts as refused, not as a missed quorum.
      */
     public static final long MIN_MILLIS = 100;
 
@@ -27,33 +27,33 @@ public final class Coordinator {
     private final ReadPath reads;
     private final WritePath writes;
 
-    /** One that forwards writes as they are. */
+    /** Creates a coordinator that forwards writes without giving them ids. */
     public Coordinator(
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
             Hints hints,
-            PaxosCoordinator rounds,
+            PaxosCoordinator paxos,
             LargeReads largeReads) {
-        this(settings, ports, layout, hints, rounds, largeReads, new Forwarder(ports, () -> false, () -> 0));
+        this(settings, ports, layout, hints, paxos, largeReads, new Forwarder(ports, () -> false, false, () -> 0));
     }
 
-    /** @param layout the one in force */
+    /** Creates a coordinator, which asks {@code layout} for the layout in force at each request. */
     public Coordinator(
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
             Hints hints,
-            PaxosCoordinator rounds,
+            PaxosCoordinator paxos,
             LargeReads largeReads,
             Forwarder forwarder) {
         this.ports = ports;
-        this.reads = new ReadPath(settings, ports, layout, rounds, largeReads);
-        this.writes = new WritePath(settings, ports, layout, rounds, hints, reads, forwarder);
+        this.reads = new ReadPath(settings, ports, layout, paxos, largeReads);
+        this.writes = new WritePath(settings, ports, layout, paxos, hints, reads, forwarder);
     }
 
     /**
-     * Writes under W replicas.
+     * Writes to the key's replicas, and waits for W of them.
      *
      * @return fails with {@link KvorumException}: the codes of {@link Outcome#NOT_APPLIED} promise that no replica has
      *     the write, {@code OUTCOME_UNKNOWN} that it may appear later
@@ -62,7 +62,7 @@ public final class Coordinator {
         return ended(Kind.WRITE, request.deadlineNanos(), request.waits(), () -> writes.write(request));
     }
 
-    /** Reads under R replicas; fails with {@link KvorumException} when too few answered before the deadline. */
+    /** Reads from R replicas; fails with {@link KvorumException} if too few responded before the deadline. */
     public Future<ReadAnswer> read(ReadRequest request) {
         return ended(Kind.READ, request.deadlineNanos(), request.waits(), () -> reads.read(request));
     }
@@ -80,17 +80,17 @@ public final class Coordinator {
         return guarded(() -> reads.readMonotonically(key, observer));
     }
 
-    /** Lists keys under R replicas of each; fails with {@link KvorumException} when too few members answered before the deadline. */
+    /** Lists keys, each from R of its replicas; fails with {@link KvorumException} if too few members responded before the deadline. */
     public Future<ListAnswer> list(ListRequest request) {
         return guarded(() -> reads.list(request));
     }
 
-    /** Reads of large records that wait for memory. Callable from any thread. */
+    /** The number of reads of large records that wait for memory. Callable from any thread. */
     public int waitingReads() {
         return reads.waitingReads();
     }
 
-    /** What the work throws becomes its failure. */
+    /** Runs the work, and turns an exception that it throws into a failed future. */
     public static <T> Future<T> guarded(Supplier<Future<T>> work) {
         try {
             return work.get();

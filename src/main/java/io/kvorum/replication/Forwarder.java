@@ -8,6 +8,7 @@ import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.request.retry.RetryableWrite;
+import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
 import io.kvorum.request.retry.WriteKind;
@@ -16,18 +17,22 @@ import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Lets other nodes coordinate a write, one after the other until one takes it. What happens when that node falls silent depends on the id:
+ * Forwards a write to other nodes, one after the other until one coordinates it. If a node stops responding, the write
+ * may or may not have been applied, and only an id makes a repeat safe:
  *
  * <ul>
- *   <li>If the write came with one, its client is told at once that the outcome is unknown, and repeats it.
- *   <li>Otherwise this node gives it one and acts as its client. It repeats at most once at each replica, and only while another replica
- *       responds, so repeats add nothing to an overload of all nodes.
- *   <li>Where there are no ids, the write waits for its deadline.
+ *   <li>This node gives an id to a write that has none, and acts as its client. It repeats at most once at each replica,
+ *       and only while another replica responds, so repeats add nothing to an overload of all nodes.
+ *   <li>If the write came with an id, its client is told at once that the outcome is unknown, and repeats it. Only a
+ *       replica, which forwards a write merely to avoid contention, repeats such a write itself.
+ *   <li>While some member is too old for ids, the write waits for its deadline.
  * </ul>
  *
  * <p>Used on one loop.
@@ -39,60 +44,95 @@ public final class Forwarder {
     private static final int MIN_BYTES_PER_MILLI = 1_000;
 
     private final ReplicationPorts ports;
-    private final BooleanSupplier givesIds;
+    private final BooleanSupplier canGiveIds;
+    private final boolean retryWrites;
     private final WriteIds ids;
     private final PeerSuspicion suspicion;
     private long typicalNanos;
 
-    /** @param givesIds whether writes without an id get one at present */
-    public Forwarder(ReplicationPorts ports, BooleanSupplier givesIds, LongSupplier random) {
+    /**
+     * Creates the forwarder of one loop.
+     *
+     * @param canGiveIds whether all members know write ids at present
+     * @param retryWrites whether this node repeats the writes that it forwards because it is not a replica
+     */
+    public Forwarder(ReplicationPorts ports, BooleanSupplier canGiveIds, boolean retryWrites, LongSupplier random) {
         this.ports = ports;
-        this.givesIds = givesIds;
+        this.canGiveIds = canGiveIds;
+        this.retryWrites = retryWrites;
         this.ids = new WriteIds(ports.clock()::nanoTime, random);
         this.suspicion = new PeerSuspicion(ports);
     }
 
-    /** Whether the write has or gets an id, so that it is never stuck at a silent node. */
-    boolean canLeaveSilentNode(WriteRequest request) {
-        return request.options().says(RequestFields.ID) || givesIds.getAsBoolean();
+    public boolean canGiveIds() {
+        return canGiveIds.getAsBoolean();
     }
 
     /**
+     * Forwards a write that this node cannot coordinate.
+     *
      * @param nodes in the order in which they are tried
      * @param refusal why this node could not take the write itself; null if it is not a replica
      */
     Future<WriteAnswer> forward(WriteRequest request, List<String> nodes, Throwable refusal) {
-        request.waits().waitFor(Waits.Cause.PEER);
-        Call call = new Call(request, nodes, refusal);
-        call.guarded(call::next);
-        return call.answer.future();
+        return new Call(request, nodes, Optional.empty(), refusal).start();
     }
 
+    /** Forwards a write that needs Paxos to these nodes, which may be none, and then runs it {@code here} as the last resort. */
+    public Future<WriteAnswer> forwardOrRun(
+            WriteRequest request, List<String> nodes, Function<WriteRequest, Future<WriteAnswer>> here) {
+        return new Call(request, nodes, Optional.of(here), null).start();
+    }
+
+    /** The attempts of one write. */
     private final class Call {
         private final WriteRequest request;
-        /** The first is the one that has the latest attempt. */
+        /** The first node is the one that has the latest attempt. */
         private final Deque<String> nodes;
         /** Null unless this node acts as the write's client. */
         private final RetryableWrite own;
 
+        private final boolean needsPaxos;
+        private final boolean mayRepeat;
         private final Promise<WriteAnswer> answer = Promise.promise();
+        /** Runs the write on this node once no other is left. */
+        private Optional<Function<WriteRequest, Future<WriteAnswer>>> here;
+        /** Whether the client's attempt may have been applied, so that what this node sends now is a repeat of it. */
+        private boolean repeatsClientsAttempt;
+
         private Throwable last;
 
-        Call(WriteRequest request, List<String> nodes, Throwable refusal) {
+        Call(
+                WriteRequest request,
+                List<String> nodes,
+                Optional<Function<WriteRequest, Future<WriteAnswer>>> here,
+                Throwable refusal) {
             this.request = request;
             this.nodes = new ArrayDeque<>(nodes);
+            this.here = here;
             this.last = refusal;
-            if (!request.options().says(RequestFields.ID) && givesIds.getAsBoolean()) {
+            this.needsPaxos = here.isPresent() || request.needsPaxos();
+            this.mayRepeat = here.isPresent() || retryWrites;
+            if (!request.options().says(RequestFields.ID) && (needsPaxos || mayRepeat) && canGiveIds()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
-                own = ids.begin(request.key(), WriteKind.of(request));
+                own = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
                 answer.future().onComplete(ended -> own.end());
             } else {
                 own = null;
             }
         }
 
+        Future<WriteAnswer> start() {
+            guarded(this::next);
+            return answer.future();
+        }
+
+        private boolean hasNoNodeLeft() {
+            return nodes.isEmpty() && here.isEmpty();
+        }
+
         private void next() {
-            switch (own == null || nodes.isEmpty() ? Turn.GO : own.takeTurn()) {
+            switch (own == null || hasNoNodeLeft() ? Turn.GO : own.takeTurn()) {
                 case GO -> sendWhenDue();
                 case WAIT -> awaitTurn();
                 case REPLACED -> answer.complete(own.succeedAsReplaced(request.value(), request.attributes()));
@@ -115,13 +155,13 @@ public final class Forwarder {
         private void sendWhenDue() {
             long delayMillis = own == null ? 0 : own.delayMillis();
             boolean late = ports.isOver(request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(delayMillis));
-            if (nodes.isEmpty() || late) {
-                giveUp(request.needsPaxos() && last != null ? last : nobodyTookIt(late));
+            if (hasNoNodeLeft() || late) {
+                giveUp(needsPaxos && last != null ? last : nobodyTookIt(late));
             } else if (delayMillis > 0) {
                 ports.scheduler().after(delayMillis, () -> guarded(this::next));
             } else {
                 request.abandonment().check();
-                send(nodes.getFirst());
+                send(nextAttempt());
             }
         }
 
@@ -133,27 +173,46 @@ public final class Forwarder {
                             + (last == null ? ": all of them are down" : ". Last error: " + last.getMessage()));
         }
 
-        private void send(String node) {
+        private WriteRequest nextAttempt() {
+            if (own == null) {
+                return repeatsClientsAttempt
+                        ? request.withOptions(request.options().without(RequestFields.FIRST))
+                        : request;
+            }
             long patienceMillis = ROUND_TRIPS_IN_WINDOW * TimeUnit.NANOSECONDS.toMillis(typicalNanos)
                     + (request.value() == null ? 0 : request.value().bytes().length / MIN_BYTES_PER_MILLI);
-            WriteRequest attempt = own == null
-                    ? request
-                    : request.withOptions(request.options().and(own.nextAttempt(patienceMillis)));
+            return request.withOptions(request.options().and(own.nextAttempt(patienceMillis)));
+        }
+
+        private void send(WriteRequest attempt) {
+            Future<WriteAnswer> call = nodes.isEmpty()
+                    ? Coordinator.guarded(() -> here.orElseThrow().apply(attempt))
+                    : forward(nodes.getFirst(), attempt);
+            call.onComplete(written -> guarded(() -> succeeded(written)), failure -> guarded(() -> failed(failure)));
+        }
+
+        private Future<WriteAnswer> forward(String node, WriteRequest attempt) {
+            request.waits().waitFor(Waits.Cause.PEER);
             long sentNanos = ports.clock().nanoTime();
             ports.listener().forwarded(node);
             Future<WriteAnswer> call = ports.replicas().forward(node, attempt);
-            (attempt.options().says(RequestFields.ID) ? unlessSilent(node, call) : call)
-                    .onComplete(
-                            written -> guarded(() -> succeeded(written, sentNanos)),
-                            failure -> guarded(() -> failed(failure)));
+            boolean mayLeave = attempt.options().says(RequestFields.ID) && (own == null || mayRepeat);
+            return (mayLeave ? unlessSilent(node, call) : call).andThen((written, failure) -> {
+                if (failure == null) {
+                    typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
+                }
+            });
         }
 
+        /** A replica also leaves a node that says it is sick, because it can run the write itself. */
         private Future<WriteAnswer> unlessSilent(String node, Future<WriteAnswer> call) {
-            return suspicion.unlessSilent(node, call).compose(told -> {
-                if (told.isPresent() || ports.replicas().hasLeft(node)) {
+            BooleanSupplier isLost = () -> suspicion.isSilent(node)
+                    || (here.isPresent() && ports.replicas().isSick(node));
+            return suspicion.unless(isLost, node, call).compose(response -> {
+                if (response.isPresent() || ports.replicas().hasLeft(node)) {
                     return call;
                 }
-                return nodes.stream().skip(1).allMatch(suspicion::isSilent)
+                return here.isEmpty() && nodes.stream().skip(1).allMatch(suspicion::isSilent)
                         ? unlessSilent(node, call)
                         : Future.failedFuture(new KvorumException(
                                 FailureCode.OUTCOME_UNKNOWN,
@@ -161,8 +220,7 @@ public final class Forwarder {
             });
         }
 
-        private void succeeded(WriteAnswer written, long sentNanos) {
-            typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
+        private void succeeded(WriteAnswer written) {
             if (own != null) {
                 own.succeeded(written.timestamp(), written.quorumResult());
             }
@@ -174,10 +232,10 @@ public final class Forwarder {
             switch (judge(failure)) {
                 case RESEND -> next();
                 case RETRY -> {
-                    nodes.removeFirst();
-                    if (request.needsPaxos() && ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
-                        // The key's queue is too long, and rounds at another node would slow it further.
+                    // OVERLOADED means that the key's queue is too long, and rounds elsewhere would slow it further.
+                    if (nodes.poll() == null || (needsPaxos && ReplicaFailures.is(failure, FailureCode.OVERLOADED))) {
                         nodes.clear();
+                        here = Optional.empty();
                     }
                     next();
                 }
@@ -186,17 +244,31 @@ public final class Forwarder {
             }
         }
 
-        private RetryableWrite.Next judge(Throwable failure) {
-            if (own != null && failure instanceof KvorumException known) {
-                return own.failed(known.code(), Attempt.isRepeatable(known));
+        private Next judge(Throwable failure) {
+            if (!(failure instanceof KvorumException known)) {
+                return Next.FAIL;
             }
-            return ReplicaFailures.isForAnother(failure) ? RetryableWrite.Next.RETRY : RetryableWrite.Next.FAIL;
+            boolean isRepeatable = mayRepeat && Attempt.isRepeatable(known);
+            if (own != null) {
+                return own.failed(known.code(), isRepeatable);
+            }
+            // A plain write must not be repeated within its window, which only its client can renew.
+            boolean hasReceipt = request.options().says(RequestFields.ID) && request.needsPaxos();
+            if (known.code() == FailureCode.OUTCOME_UNKNOWN && here.isPresent() && hasReceipt && isRepeatable) {
+                repeatsClientsAttempt = true;
+                return Next.RETRY;
+            }
+            if (ReplicaFailures.isForAnother(known)) {
+                return Next.RETRY;
+            }
+            return RetryableWrite.isVerdict(known.code()) ? Next.FAIL : Next.UNKNOWN;
         }
 
+        /** Fails the write. The failure becomes an unknown outcome if an earlier attempt may have been applied. */
         private void giveUp(Throwable why) {
-            boolean inDoubt = own != null && own.isInDoubt() && !ReplicaFailures.is(why, FailureCode.OUTCOME_UNKNOWN);
+            boolean isInDoubt = own == null ? repeatsClientsAttempt : own.isInDoubt();
             answer.tryFail(
-                    inDoubt
+                    isInDoubt && !ReplicaFailures.is(why, FailureCode.OUTCOME_UNKNOWN)
                             ? new KvorumException(
                                     FailureCode.OUTCOME_UNKNOWN,
                                     "The write may or may not have been applied, because an earlier attempt was not"

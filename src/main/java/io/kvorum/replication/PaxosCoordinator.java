@@ -8,23 +8,23 @@ import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 
-/** Takes the requests that a quorum alone cannot decide: conditional writes, linearizable reads, and all of reserved keys. */
+/** Coordinates the requests that a quorum alone cannot decide: conditional writes, linearizable reads, and all requests to reserved keys. */
 public interface PaxosCoordinator {
-    /** Throws a {@link KvorumException} with NEEDS_LWW when a key may have several values. */
+    /** Throws a {@link KvorumException} with NEEDS_LWW if the cluster keeps siblings, which Paxos cannot order. */
     void requirePossible();
 
     /** Writes if the request's conditions hold, on a majority and at least W replicas. */
     Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas);
 
-    /** Completes a plain write that too few replicas took because the key is reserved. Some may hold it, whatever fails here. */
+    /** Completes a plain write that too few replicas took because the key is reserved. Some replicas may hold the write, so every failure is an unknown outcome. */
     Future<WriteAnswer> finish(WriteRequest request, Sibling sent);
 
     /** Reads linearizably, together with the other reads of the key that wait here. */
     Future<ReadAnswer> read(String key, long deadlineNanos);
 
-    /** The same for a plain read that has met a promise. */
+    /** Like {@link #read}, for a plain read that has found the key reserved. It also repairs stale replicas. */
     Future<ReadAnswer> readReserved(String key, long deadlineNanos);
 
-    /** Whether a plain read that is under way has found the key reserved. The next one need not ask R replicas to learn that. */
+    /** Whether a plain read that is under way has found the key reserved. The next read need not ask R replicas to learn that. */
     boolean isBeingReadAsReserved(String key);
 }

@@ -6,11 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Decides when a write stops waiting for another node. Rounds that go on without it may cross its own, so a single
- * suspicion is not enough: after a pause of this node, every peer looks silent until the answers have been read. Used on a
- * coordinator's loop.
+ * Decides when a request stops waiting for another node. A repeat elsewhere competes with that node's rounds, so a
+ * single suspicion is not enough: after a pause of this node, every peer looks unresponsive until its responses have
+ * been read. Used on a coordinator's loop.
  */
 public final class PeerSuspicion {
     /** How often a waiting request asks again whether a node is suspected. */
@@ -39,25 +40,30 @@ public final class PeerSuspicion {
     /**
      * Waits for a call that may take long at a healthy node, and probes the node meanwhile.
      *
-     * @return empty when the node has fallen silent
+     * @return empty if the node has stopped responding
      */
     public <T> Future<Optional<T>> unlessSilent(String node, Future<T> call) {
+        return unless(() -> isSilent(node), node, call);
+    }
+
+    /** Like {@link #unlessSilent}, with the caller's own condition for giving up. */
+    <T> Future<Optional<T>> unless(BooleanSupplier isLost, String node, Future<T> call) {
         Promise<Optional<T>> result = Promise.promise();
         call.onComplete(answer -> result.tryComplete(Optional.of(answer)), result::tryFail);
-        recheck(node, result);
+        recheck(isLost, node, result);
         return result.future();
     }
 
-    private <T> void recheck(String node, Promise<Optional<T>> result) {
+    private <T> void recheck(BooleanSupplier isLost, String node, Promise<Optional<T>> result) {
         ports.scheduler().after(RECHECK_MILLIS, () -> {
             if (result.future().isComplete()) {
                 return;
             }
-            if (isSilent(node)) {
+            if (isLost.getAsBoolean()) {
                 result.complete(Optional.empty());
             } else {
                 ports.replicas().probe(node);
-                recheck(node, result);
+                recheck(isLost, node, result);
             }
         });
     }

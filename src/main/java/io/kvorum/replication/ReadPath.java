@@ -25,7 +25,7 @@ final class ReadPath {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
-    private final PaxosCoordinator rounds;
+    private final PaxosCoordinator paxos;
     private final RequestChecks checks;
     private final ReadCoordination.Shared reads;
     private final ListCoordination.Shared lists;
@@ -34,12 +34,12 @@ final class ReadPath {
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
-            PaxosCoordinator rounds,
+            PaxosCoordinator paxos,
             LargeReads largeReads) {
         this.settings = settings;
         this.ports = ports;
         this.layout = layout;
-        this.rounds = rounds;
+        this.paxos = paxos;
         this.checks = new RequestChecks(ports, layout);
         this.reads = new ReadCoordination.Shared(
                 new ReadRepair(settings, ports),
@@ -54,7 +54,7 @@ final class ReadPath {
         if (request.isLinearizable()) {
             return readInRounds(request);
         }
-        return rounds.isBeingReadAsReserved(request.key()) && isMetByMajority(request.r())
+        return paxos.isBeingReadAsReserved(request.key()) && isMetByMajority(request.r())
                 ? readReserved(request)
                 : readFromReplicas(request, true, null);
     }
@@ -67,16 +67,16 @@ final class ReadPath {
     }
 
     private Future<ReadAnswer> readInRounds(ReadRequest request) {
-        rounds.requirePossible();
+        paxos.requirePossible();
         checks.requireTime(request.deadlineNanos());
         request.waits().waitFor(Waits.Cause.ROUND);
-        return rounds.read(request.key(), request.deadlineNanos());
+        return paxos.read(request.key(), request.deadlineNanos());
     }
 
     private Future<ReadAnswer> readReserved(ReadRequest request) {
         checks.requireTime(request.deadlineNanos());
         request.waits().waitFor(Waits.Cause.ROUND);
-        return rounds.readReserved(request.key(), request.deadlineNanos());
+        return paxos.readReserved(request.key(), request.deadlineNanos());
     }
 
     Future<ReadAnswer> repair(String key) {

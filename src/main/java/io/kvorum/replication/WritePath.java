@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 
 /** Decides whether the {@link Coordinator} replicates a write, forwards it or leaves it to Paxos, and when it sends it again. */
 final class WritePath {
-    /** Members know each other's clocks no better than this. */
+    /** The precision with which members know each other's clocks. */
     private static final long CLOCK_ERROR_MILLIS = 10;
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Supplier<Layout> layout;
-    private final PaxosCoordinator rounds;
+    private final PaxosCoordinator paxos;
     private final RequestChecks checks;
     private final Hints hints;
     private final ReadPath reads;
@@ -48,14 +48,14 @@ final class WritePath {
             ReplicationSettings settings,
             ReplicationPorts ports,
             Supplier<Layout> layout,
-            PaxosCoordinator rounds,
+            PaxosCoordinator paxos,
             Hints hints,
             ReadPath reads,
             Forwarder forwarder) {
         this.settings = settings;
         this.ports = ports;
         this.layout = layout;
-        this.rounds = rounds;
+        this.paxos = paxos;
         this.checks = new RequestChecks(ports, layout);
         this.hints = hints;
         this.reads = reads;
@@ -70,7 +70,7 @@ final class WritePath {
         if (attempt == null) {
             return admit(request);
         }
-        rounds.requirePossible();
+        paxos.requirePossible();
         long aheadMillis = attempt.notBefore().millis() - ports.clock().fastestMillis();
         if (aheadMillis <= CLOCK_ERROR_MILLIS) {
             return admit(request);
@@ -89,7 +89,7 @@ final class WritePath {
         return due.future().compose(now -> admit(request));
     }
 
-    /** A node that is no replica of the key leaves the quota to the replica that it forwards to. */
+    /** Checks the quota. A node that is not a replica of the key leaves that to the replica to which it forwards. */
     private Future<WriteAnswer> admit(WriteRequest request) {
         return quota.isNeeded(request)
                         && layout.get().ring().replicas(request.key()).contains(settings.self())
@@ -97,6 +97,18 @@ final class WritePath {
                 : route(request);
     }
 
+    /**
+     * Picks the write's path. The first case that fits applies:
+     *
+     * <ol>
+     *   <li>A write that needs Paxos is proposed, or forwarded if this node is not a replica.
+     *   <li>Any other write is forwarded too if this node is not a replica.
+     *   <li>{@code ttl=keep} under siblings reads the expiry first.
+     *   <li>An expiry change reads the value first, and is proposed if the key turns out to be reserved.
+     *   <li>The repeat of a plain write asks a majority first ({@link PlainRepeat}).
+     *   <li>A plain put or delete goes to the replicas. Under siblings, a delete without a context reads first.
+     * </ol>
+     */
     private Future<WriteAnswer> route(WriteRequest request) {
         Layout asOf = layout.get();
         asOf.requirePossible(request.w());
@@ -105,12 +117,11 @@ final class WritePath {
         PreferenceList replicas = new PreferenceList(quorum.replicas());
         checks.requireTime(request.deadlineNanos());
         if (request.needsPaxos() || (request.keepsExpiry() && settings.policy() == ConflictPolicy.LWW)) {
-            rounds.requirePossible();
+            paxos.requirePossible();
             boolean forwards = !replicas.contains(settings.self())
                     && !request.forwarded()
-                    && forwarder.canLeaveSilentNode(request)
                     && replicas.nodes().stream().anyMatch(ports.replicas()::isUp);
-            return forwards ? forward(request, replicas, asOf) : rounds.write(request, replicas);
+            return forwards ? forward(request, replicas, asOf) : paxos.write(request, replicas);
         }
         if (!replicas.contains(settings.self())) {
             return forward(request, replicas, asOf);
@@ -122,7 +133,7 @@ final class WritePath {
         if (request.changesExpiry()) {
             return seen(request)
                     .compose(seen -> settings.needsPaxos(seen.versioned())
-                            ? rounds.write(request, replicas)
+                            ? paxos.write(request, replicas)
                             : toReplicas(repeating(inWindow(request), seen), quorum, asOf));
         }
         if (request.timestamps().isExact()) {
@@ -150,7 +161,7 @@ final class WritePath {
                 isBelowMajority ? asked.withOptions(asked.options().with(RequestFields.W, QuorumLevel.QUORUM)) : asked;
         return repeats.prepare(request, asOf).transform((prepared, failure) -> {
             if (ReplicaFailures.isReserved(failure)) {
-                return rounds.write(request, replicas);
+                return paxos.write(request, replicas);
             }
             if (layout.get().hasMoved(request.key(), asOf)) {
                 return route(asked);
@@ -165,19 +176,19 @@ final class WritePath {
 
     private Future<WriteAnswer> finishByPaxos(WriteRequest request, Sibling sent) {
         return PlainRepeat.isReplacedBy(request, sent)
-                ? rounds.write(request, layout.get().ring().replicas(request.key()))
-                : rounds.finish(request, sent);
+                ? paxos.write(request, layout.get().ring().replicas(request.key()))
+                : paxos.finish(request, sent);
     }
 
     /**
-     * A tombstone replaces only what it covers, and this replica may have missed what others acknowledged. Who deletes a
-     * key unread wants all of that gone.
+     * Gives a delete without a context the context of a quorum read. A tombstone replaces only what it covers, and this
+     * replica may have missed writes that others acknowledged, which the client wants gone too.
      */
     private Future<WriteRequest> readFirst(WriteRequest delete) {
         return seen(delete).map(seen -> delete.having(seen.versioned()));
     }
 
-    /** What there is of a key before it is written. */
+    /** Reads the key's present state for a write that depends on it. */
     private Future<ReadAnswer> seen(WriteRequest request) {
         return reads.readFromReplicas(
                         new ReadRequest(request.key(), RequestOptions.NONE, request.deadlineNanos(), request.waits()))
@@ -194,7 +205,7 @@ final class WritePath {
                 : "Cannot delete the key because its current value could not be read. ";
     }
 
-    /** @throws KvorumException when there is no value, or more than the one that an end can belong to */
+    /** Turns an expiry change into a write of the key's value. Throws if there is no value, or several. */
     private static WriteRequest repeating(WriteRequest change, ReadAnswer seen) {
         if (!AnswerJson.isFound(seen)) {
             throw AnswerJson.notFound(seen, seen.contextOrNull());
@@ -218,7 +229,7 @@ final class WritePath {
             }
             PreferenceList replicas = new PreferenceList(quorum.replicas());
             if (ReplicaFailures.isReserved(failure)) {
-                return rounds.write(request.asAsked(), replicas);
+                return paxos.write(request.asAsked(), replicas);
             }
             Sibling sent = write.leftToPaxos();
             if (sent != null) {
@@ -235,7 +246,7 @@ final class WritePath {
         });
     }
 
-    /** An answer from a receipt, or to a repeat that was replaced at once, shows a state that no replica may be given. */
+    /** A response from a receipt, or to a repeat that was replaced at once, shows a state that must not be sent to a replica. */
     private static boolean isStored(WriteAnswer answer) {
         return !answer.versioned().isReserved()
                 && answer.versioned().siblings().stream()
@@ -243,8 +254,8 @@ final class WritePath {
     }
 
     /**
-     * A full memory takes no tombstone of a key that it never held, and a disk may be too full for any. Another replica may hold
-     * the key, and must get rid of it all the more.
+     * Forwards a delete that this node was too full to store. With full memory, a node takes no tombstone of a key that it
+     * never held, and a disk may be too full for any. Another replica may hold the key, and must be able to free it.
      */
     private Future<WriteAnswer> deleteThroughOthers(WriteRequest request, PreferenceList replicas, Throwable failure) {
         boolean full = ReplicaFailures.isFull(failure);
@@ -257,7 +268,7 @@ final class WritePath {
                 : Future.failedFuture(failure);
     }
 
-    /** The replicas may have changed while they were asked; an ack speaks of those in force when it is given. */
+    /** Acknowledges the write once the present replicas hold it. The key's replicas may have changed during the write. */
     private Future<WriteAnswer> onReplicasInForce(WriteRequest request, Layout asOf, WriteAnswer met) {
         Layout inForce = layout.get();
         if (!inForce.hasMoved(request.key(), asOf)) {
@@ -309,7 +320,7 @@ final class WritePath {
         }
     }
 
-    /** A node learns what its caller knows before it answers. So after a switch it is the one that knows better, and passes the write on. */
+    /** Forwards to a replica. A node learns its caller's member list first, so after a switch it may know better, and forwards again. */
     private Future<WriteAnswer> forward(WriteRequest request, PreferenceList replicas, Layout asOf) {
         if (request.forwarded() && asOf.version() == 0) {
             throw new KvorumException(

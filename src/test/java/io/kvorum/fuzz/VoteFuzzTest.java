@@ -3,41 +3,46 @@ package io.kvorum.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Base;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.PaxosMessage.Prepare;
+import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
+import io.kvorum.paxos.PaxosMessage.Proposal;
+import io.kvorum.paxos.Vote;
 import io.kvorum.protocol.ReservedPurgeCodec;
 import io.kvorum.protocol.VoteCodec;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.testing.Versions;
-import io.kvorum.version.Base;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Steps of rounds, and the votes on them. */
+/** Paxos messages, and the votes on them. */
 class VoteFuzzTest {
     private static final String KEY = "a \"key\"\n ä";
     private static final HybridTimestamp ROUND = HybridTimestamp.ofMillis(1_763_846_033_123L);
     private static final Record PLAIN = Versions.first(KEY, "node1@1", 5, "value");
     private static final Record WRITTEN =
             Record.of(KEY, PLAIN.versioned().afterRound(ROUND, PLAIN.versioned().last()));
-    private static final List<Step> STEPS = List.of(
-            Step.read("0.1", KEY),
-            Step.prepare("0.1", KEY, ROUND).borrowingTurn(),
-            Step.accept("0.1", WRITTEN),
-            Step.combined("0.1", WRITTEN, Base.NONE),
-            Step.combined("0.1", WRITTEN, new Base(ROUND, true)));
+    private static final List<PaxosMessage> STEPS = List.of(
+            new PaxosMessage.Read("0.1", KEY),
+            new Prepare("0.1", KEY, ROUND),
+            new Accept("0.1", WRITTEN),
+            new PrepareAndAccept("0.1", WRITTEN, Base.NONE),
+            new PrepareAndAccept("0.1", WRITTEN, new Base(ROUND, true)));
     private static final List<Vote> VOTES = List.of(
-            Vote.yes(WRITTEN, 7),
-            Vote.overtakenBy(ROUND),
-            Vote.promised(null, 8, 5),
-            Vote.yes(null, 9),
-            Vote.overtakenBy(HybridTimestamp.ZERO));
+            new Vote.State(Optional.of(WRITTEN), 7),
+            new Vote.Promised(Optional.empty(), 8, 5),
+            new Vote.Rejected(ROUND),
+            new Vote.Accepted(9),
+            new Vote.Rejected(HybridTimestamp.ZERO));
 
     @Test
     void steps_are_read_as_written_and_write_only_what_a_round_may() throws InterruptedException {
@@ -48,9 +53,9 @@ class VoteFuzzTest {
                 new Lines<>(
                         VoteCodec.encodeRequest(STEPS).getBytes(),
                         body -> VoteCodec.decodeRequest(body, Bodies.RULES),
-                        step -> step.list() != null
-                                && (step.record() == null
-                                        || step.record().versioned().last().isOfRound())));
+                        message -> message.voterList() != null
+                                && (!(message instanceof Proposal proposal)
+                                        || proposal.record().versioned().last().isOfRound())));
     }
 
     @Test
@@ -61,7 +66,9 @@ class VoteFuzzTest {
                 new Lines<>(
                         VoteCodec.encodeAnswer(VOTES),
                         VoteFuzzTest::votes,
-                        vote -> vote.held() == null || vote.held().key().equals(KEY)));
+                        vote -> !(vote instanceof Vote.Granted granted)
+                                || granted.held().stream()
+                                        .allMatch(held -> held.key().equals(KEY))));
     }
 
     @Test

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Adds, takes and writes that keep the expiry. */
 final class AddMutants {
-    private static final String PROPOSAL = "replication/paxos/Proposal.java";
+    private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
     private static final String BATCH = "replication/paxos/AddBatch.java";
     private static final String SCHEDULES = "sim.paxos.AddSchedulesTest#";
 

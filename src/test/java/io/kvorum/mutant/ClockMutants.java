@@ -42,7 +42,7 @@ final class ClockMutants {
                     .in(REQUESTS, "ends || request.dependsOnValue()", "request.dependsOnValue()")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-runs-round", "A node that cannot tell the time runs rounds.")
-                    .in("replication/paxos/PaxosRound.java", "shared.members().clocks().requireTimeForRound();", "")
+                    .in("replication/paxos/AcceptorCalls.java", "context.members().clocks().requireTimeForRound();", "")
                     .caughtByTest(SCHEDULES, NO_MAJORITY),
             Mutant.of("disputed-clock-writes-ahead", "A node that is ahead in a dispute takes writes.")
                     .in(REQUESTS, "clocks.requireNotAhead();", "")

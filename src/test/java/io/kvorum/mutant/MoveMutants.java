@@ -10,7 +10,7 @@ final class MoveMutants {
     private static final String READ_PATH = "replication/ReadPath.java";
     private static final String WRITE_PATH = "replication/WritePath.java";
     private static final String LAYOUT = "replication/Layout.java";
-    private static final String ROUND = "replication/paxos/PaxosRound.java";
+    private static final String ROUND = "replication/paxos/AcceptorCalls.java";
     private static final String COPY = "replication/transfer/MoveCopy.java";
     private static final String TRANSFER = "replication/transfer/RangeTransfer.java";
     private static final String CALM = "sim.moves.MoveSchedulesTest#";
@@ -30,7 +30,7 @@ final class MoveMutants {
     private static final String WRITE_QUORUM = "new WriteCoordination(request, quorum, asOf.spec()";
     private static final String READ_QUORUM = "askingOrder(quorum.nodes(), reads.hedgeDelay()), quorum,";
     private static final String LIST_QUORUM = "return layout.isCoveredBy(holding, required);";
-    private static final String STEP_QUORUM = "Quorum asked = lender == null ? all :";
+    private static final String STEP_QUORUM = "collect(quorum, node -> send(node, message)";
     private static final String UNHEARD = "the coordinator must have missed the switch";
     private static final String SLEPT = "the coordinator must sleep through a move";
     private static final String ONE_STEP = "the next replicas must miss just this step";
@@ -89,17 +89,17 @@ final class MoveMutants {
             Mutant.of(
                             "look-counts-present-replicas-only",
                             "During a move a look needs no majority of the next replicas.")
-                    .in(ROUND, STEP_QUORUM, presentOnlyIf("step.isRead()"))
+                    .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof PaxosMessage.Read"))
                     .caughtByTest(REQUESTS + "look_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "reservation-counts-present-replicas-only",
                             "During a move a round needs no promises of the next replicas.")
-                    .in(ROUND, STEP_QUORUM, presentOnlyIf("step.promise() != null"))
+                    .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof Prepare"))
                     .caughtByTest(REQUESTS + "reservation_needs_a_majority_of_the_next_replicas", ONE_STEP),
             Mutant.of(
                             "round-writes-present-replicas-only",
                             "During a move a round's write needs no majority of the next replicas.")
-                    .in(ROUND, STEP_QUORUM, presentOnlyIf("step.record() != null"))
+                    .in(ROUND, STEP_QUORUM, presentOnlyIf("message instanceof Accept"))
                     .caughtByTest(REQUESTS + "write_of_a_round_needs_a_majority_of_the_next_replicas", ONE_STEP));
 
     private static final List<Mutant> NEWS = List.of(
@@ -278,6 +278,7 @@ final class MoveMutants {
     }
 
     private static String presentOnlyIf(String step) {
-        return "Quorum asked = lender == null ? (" + step + " ? new Quorum(all.replicas(), all.required()) : all) :";
+        return "collect(" + step
+                + " ? new Quorum(quorum.replicas(), quorum.required()) : quorum, node -> send(node, message)";
     }
 }

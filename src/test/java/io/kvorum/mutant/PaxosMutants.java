@@ -4,10 +4,10 @@ import java.util.List;
 
 /** How replicas promise and vote, and what the coordinator of a round makes of it. */
 final class PaxosMutants {
-    private static final String ACCEPTOR = "version/Acceptor.java";
+    private static final String ACCEPTOR = "paxos/Acceptor.java";
     private static final String TALLY = "quorum/VoteTally.java";
-    private static final String PROPOSAL = "replication/paxos/Proposal.java";
-    private static final String COORDINATION = "replication/paxos/PaxosRound.java";
+    private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
+    private static final String PROPOSER = "replication/paxos/Proposer.java";
     private static final String RETENTION = "replication/Retention.java";
     private static final String PURGE = "replication/purge/TombstonePurge.java";
     private static final String QUEUES = "replication/paxos/KeyQueues.java";
@@ -35,10 +35,9 @@ final class PaxosMutants {
                             "the write must arrive between the two steps of a key's first round"),
             Mutant.of("answer-from-minority", "A round that changes nothing answers without writing what it found.")
                     .in(
-                            COORDINATION,
-                            "write(next(votes, round))",
-                            "{ Versioned next = next(votes, round);"
-                                    + " if (proposal.standsIn(next)) { write(next); } else { end(next, votes); } }")
+                            PROPOSER,
+                            "Accept accept = new",
+                            "if (!change.standsIn(proposed)) { acceptors.complete(new Learned(new ReadAnswer(key, proposed, null), true)); return; } Accept accept = new")
                     .caughtByTest(
                             SCHEDULES + "#copy_that_is_not_later_than_the_promise_gets_no_second_holder",
                             "a write must stay on one replica"),
@@ -69,8 +68,8 @@ final class PaxosMutants {
             Mutant.of("promise-before-fsync", "A replica answers a promise before it is on disk.")
                     .in(
                             "storage/engine/DurableAcceptor.java",
-                            "append(record, held).sequence();",
-                            "append(record, held).sequence() * (written == null ? 0 : 1);")
+                            "append(record, held).sequence()",
+                            "append(record, held).sequence() * (message instanceof Prepare ? 0 : 1)")
                     .caughtByTest(
                             SCHEDULES + "#crash_takes_back_no_promise_that_was_answered",
                             "a replica must lose power and be back while two rounds are open"),
@@ -91,11 +90,11 @@ final class PaxosMutants {
             Mutant.of(
                             "end-not-written-down",
                             "A linearizable read tells that a value has ended, and does not write that down.")
-                    .in(TALLY, " && !ended", "")
+                    .in(TALLY, " && !expired", "")
                     .in(
-                            COORDINATION,
-                            "end(votes.merged(), votes);",
-                            "end(votes.merged().shownAt(votes.nowMillis()), votes);")
+                            PROPOSER,
+                            "new ReadAnswer(key, state, quorum)",
+                            "new ReadAnswer(key, state.shownAt(votes.nowMillis()), quorum)")
                     .caughtByTest(
                             SCHEDULES + "#value_that_has_ended_by_one_clock_does_not_come_back_by_slower_ones",
                             "the next read must ask only slower clocks"),
@@ -115,12 +114,15 @@ final class PaxosMutants {
                             SCHEDULES + "#replicas_that_differ_in_a_timestamp_alone_come_together_without_reads",
                             "nobody must read the key"),
             Mutant.of("combined-step-ignores-base", "A replica accepts a combined step whatever it holds.")
-                    .in(ACCEPTOR, " && base.equals(Base.of(held, wallMillis))", "")
+                    .in(ACCEPTOR, "Base.of(state(), wallMillis).equals(Optional.of(combined.base()))", "true")
                     .caughtByTest(
                             COMBINED + "#home_that_missed_a_write_does_not_replace_it",
                             "a healthy home must miss a write"),
             Mutant.of("combined-step-is-hinted", "A combined step that fails is delivered later as a hint.")
-                    .in(COORDINATION, " && !step.isCombined()", "")
+                    .in(
+                            "replication/paxos/AcceptorCalls.java",
+                            "message instanceof Accept accept",
+                            "message instanceof PaxosMessage.Proposal accept")
                     .caughtByTest(
                             COMBINED + "#combined_step_that_fails_leaves_no_hint",
                             "the home must miss a write, and then reach nobody"),
@@ -132,13 +134,13 @@ final class PaxosMutants {
             Mutant.of("read-shares-earlier-round", "A read takes the result of a round that began before it.")
                     .in(
                             QUEUES,
-                            "share(key, turn.sharers(), decided)",
-                            "share(key, List.copyOf(waiting.get(key).all), decided)")
+                            "share(key, turn.sharers(), chosen)",
+                            "share(key, List.copyOf(waiting.get(key).all), chosen)")
                     .caughtByTest(SHARED, "a write must complete between the round's last step and the read"),
             Mutant.of(
                             "read-takes-replaced-round",
                             "A read takes the last round's result although it saw a later write.")
-                    .in(QUEUES, " && !seenOrNull.isLaterThan(decided.versioned())", "")
+                    .in(QUEUES, " && !seen.get().isLaterThan(chosen.versioned())", "")
                     .caughtByTest(SHARED, "another node must write the key while it is busy at its home"),
             Mutant.of(
                             "plain-write-replaced-by-weaker-one",

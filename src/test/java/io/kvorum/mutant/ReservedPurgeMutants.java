@@ -7,7 +7,7 @@ final class ReservedPurgeMutants {
     private static final String METADATA = "storage/engine/Metadata.java";
     private static final String PURGE = "replication/purge/ReservedKeyPurge.java";
     private static final String RECORDS = "replication/purge/ReservedRecords.java";
-    private static final String PROPOSAL = "replication/paxos/Proposal.java";
+    private static final String PROPOSAL = "replication/paxos/WriteWithoutId.java";
     private static final String SCHEDULES = "sim.paxos.ReservedPurgeSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -43,10 +43,7 @@ final class ReservedPurgeMutants {
                             SCHEDULES + "replica_that_missed_the_release_is_repaired_so_that_the_key_can_go",
                             "nobody must read the key"),
             Mutant.of("floor-ignored-by-steps", "A replica takes a step of a round that lies below its promise floor.")
-                    .in(
-                            "storage/engine/DurableAcceptor.java",
-                            "Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)",
-                            "floor < 0")
+                    .in("paxos/Acceptor.java", "isBelowFloor(ballot, floorMillis) ?", "floorMillis < 0 ?")
                     .caughtByTest(
                             SCHEDULES + "late_step_does_not_bring_a_purged_lock_back",
                             "the step must come after the purge"),
@@ -58,7 +55,7 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "floor-ignored-by-copies",
                             "A replica takes a copy of a reserved value that lies below its promise floor.")
-                    .in("version/Acceptor.java", "isBelowFloor(copy.maxTimestamp(), floorMillis)", "false")
+                    .in("paxos/Acceptor.java", "isBelowFloor(copy.maxTimestamp(), floorMillis)", "false")
                     .caughtByTest(
                             SCHEDULES + "late_copy_does_not_bring_a_purged_lock_back",
                             "the copy must come after the purge"),

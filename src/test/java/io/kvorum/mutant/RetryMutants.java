@@ -18,10 +18,7 @@ final class RetryMutants {
                     .in(BATCH, "receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt));", "")
                     .caughtByTest(SCHEDULES + "twins_that_share_a_round_count_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
-                    .in(
-                            "replication/paxos/PaxosRound.java",
-                            "if (!proposal.hasReceipts() &&",
-                            "if (proposal == null &&")
+                    .in("replication/paxos/Proposer.java", "if (!change.hasReceipts() &&", "if (change == null &&")
                     .caughtByTest(
                             SCHEDULES + "repeats_get_the_original_answers_although_the_key_has_changed_since",
                             "a lost receipt only makes the outcome unknown"),
@@ -46,7 +43,7 @@ final class RetryMutants {
                             "sim.paxos.LoneCallerSchedulesTest#write_that_stood_before_a_plain_copy_replaced_it_stays_unknown",
                             "a read and a plain copy must come between two rounds of one attempt"),
             Mutant.of("any-refusal-ends-doubt", "A client takes the refusal of a repeat for that of the whole call.")
-                    .in(WRITE, "doubtful == 0 || VERDICTS.contains(code)", "code != null")
+                    .in(WRITE, "doubtful == 0 || isVerdict(code)", "code != null")
                     .caughtByTest(
                             CLIENT + "after_a_lost_attempt_only_a_refusal_with_a_receipt_is_final",
                             "the repeat must be refused for another reason"),

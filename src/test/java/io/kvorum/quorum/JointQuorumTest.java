@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Vote;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ConflictPolicy;
 import java.util.ArrayList;
@@ -80,11 +81,11 @@ class JointQuorumTest {
         KvorumException full = new KvorumException(FailureCode.DISK_FULL, "full");
         VoteTally votes = new VoteTally(joint, 0, 0);
 
-        votes.count("a", Vote.failed(full));
-        votes.count("d", Vote.failed(full));
-        assertThat(votes.decisiveFailure(full::equals)).isNull();
+        votes.count("a", new Vote.Failed(full));
+        votes.count("d", new Vote.Failed(full));
+        assertThat(votes.decisiveFailure(full::equals)).isEmpty();
 
-        votes.count("e", Vote.failed(full));
-        assertThat(votes.decisiveFailure(full::equals)).isSameAs(full);
+        votes.count("e", new Vote.Failed(full));
+        assertThat(votes.decisiveFailure(full::equals)).containsSame(full);
     }
 }

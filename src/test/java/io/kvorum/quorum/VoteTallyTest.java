@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Vote;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class VoteTallyTest {
@@ -19,33 +21,33 @@ class VoteTallyTest {
     @Test
     void a_clock_beyond_the_allowed_skew_ends_no_value() {
         Record ending = Versions.ending("key", "a", NOW, "value", SKEW);
-        tally.count("a", Vote.yes(ending, NOW));
-        tally.count("b", Vote.yes(ending, NOW + SKEW + 1));
+        tally.count("a", new Vote.State(Optional.of(ending), NOW));
+        tally.count("b", new Vote.State(Optional.of(ending), NOW + SKEW + 1));
         assertThat(tally.isSettled()).isTrue();
 
-        tally.count("c", Vote.yes(ending, NOW + SKEW));
+        tally.count("c", new Vote.State(Optional.of(ending), NOW + SKEW));
         assertThat(tally.isSettled()).isFalse();
     }
 
     @Test
     void the_promise_of_a_wrong_clock_is_exceeded_only_when_no_majority_does_without() {
         HybridTimestamp far = HybridTimestamp.ofMillis(10 * NOW);
-        tally.count("a", Vote.overtakenBy(far));
+        tally.count("a", new Vote.Rejected(far));
         assertThat(tally.isOvertaken()).isFalse();
         assertThat(tally.floor()).isEqualTo(HybridTimestamp.ZERO);
 
-        tally.count("b", Vote.overtakenBy(far));
+        tally.count("b", new Vote.Rejected(far));
         assertThat(tally.floor()).isEqualTo(far);
     }
 
     @Test
     void a_failure_decides_when_the_other_replicas_are_too_few() {
         KvorumException full = new KvorumException(FailureCode.DISK_FULL, "full");
-        tally.count("a", Vote.failed(full));
-        tally.count("b", Vote.failed(new IllegalStateException()));
-        assertThat(tally.decisiveFailure(full::equals)).isNull();
+        tally.count("a", Vote.Failed.of(full));
+        tally.count("b", Vote.Failed.of(new IllegalStateException()));
+        assertThat(tally.decisiveFailure(full::equals)).isEmpty();
 
-        tally.count("c", Vote.failed(full));
-        assertThat(tally.decisiveFailure(full::equals)).isSameAs(full);
+        tally.count("c", Vote.Failed.of(full));
+        assertThat(tally.decisiveFailure(full::equals)).containsSame(full);
     }
 }

@@ -8,12 +8,12 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.protocol.ForwardCodec;
 import io.kvorum.protocol.KeysCodec;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.StatusCodec;
 import io.kvorum.protocol.VoteCodec;
-import io.kvorum.quorum.Step;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.MalformedRecordException;
@@ -37,6 +37,9 @@ class Level4FormsTest {
     private static final Release RELEASE = Release.VERSION_0_2;
     private static final RequestRules RULES = ConfiguredRules.of(KvorumConfig.defaults());
 
+    /** This member of a prepare is still read, but no longer written. */
+    private static final String BORROWED_TURN = "\"turn\":\"borrow\",";
+
     private static Stream<Arguments> forms() {
         return Forms.of(RELEASE);
     }
@@ -47,7 +50,7 @@ class Level4FormsTest {
             throws MalformedRecordException {
         assertThat(writtenAgain(heading.substring(0, heading.indexOf(':')), text)
                         .strip())
-                .isEqualTo(text);
+                .isEqualTo(text.replace(BORROWED_TURN, ""));
     }
 
     static String writtenAgain(String form, String text) throws MalformedRecordException {
@@ -87,7 +90,8 @@ class Level4FormsTest {
     }
 
     private static String votes(String text) {
-        List<Step> steps = Collections.nCopies((int) text.lines().count() / 2, Step.read("any", "lock"));
+        List<PaxosMessage> steps =
+                Collections.nCopies((int) text.lines().count() / 2, new PaxosMessage.Read("any", "lock"));
         return text(VoteCodec.encodeAnswer(VoteCodec.decodeAnswer(Buffer.buffer(text + "\n"), steps).stream()
                 .map(Future::result)
                 .toList()));

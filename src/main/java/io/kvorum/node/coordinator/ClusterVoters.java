@@ -7,13 +7,13 @@ import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.node.state.StateFile;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.peer.PeerReplicas;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.VoterCalls;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.paxos.PaxosPorts;
@@ -63,9 +63,9 @@ final class ClusterVoters implements PaxosPorts {
     /** Registers the handlers for Paxos and voter messages from other nodes. */
     void addTo(HandlerTable handlers, Paxos paxos) {
         VoterMonitor watch = paxos.voters();
-        handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.cast(asked.steps()))
+        handlers.on(CoordinatorMessages.CastVotes.class, asked -> paxos.handle(asked.messages()))
                 .on(CoordinatorMessages.BorrowTurn.class, asked -> paxos.lendTurn(asked.key(), asked.deadlineNanos()))
-                .on(CoordinatorMessages.UsesTurn.class, asked -> Future.succeededFuture(paxos.usesTurn(asked.key())))
+                .on(CoordinatorMessages.UsesTurn.class, asked -> Future.succeededFuture(false))
                 .on(CoordinatorMessages.HearVoter.class, told -> watch.hear(told.report()))
                 .on(CoordinatorMessages.Elect.class, elect -> watch.consider(elect.request()))
                 .on(CoordinatorMessages.GiveReserved.class, give -> give(watch, give.pull()));
@@ -84,17 +84,17 @@ final class ClusterVoters implements PaxosPorts {
     }
 
     @Override
-    public Future<List<Vote>> take(List<Step> steps) {
-        return storage.take(steps, batchBytes);
+    public Future<List<Vote>> storeVotes(List<PaxosMessage> messages) {
+        return storage.storeVotes(messages, batchBytes);
     }
 
     @Override
-    public Future<Vote> vote(String node, Step step, long deadlineNanos) {
-        return replicas.vote(node, step, deadlineNanos);
+    public Future<Vote> send(String node, PaxosMessage message, long deadlineNanos) {
+        return replicas.vote(node, message, deadlineNanos);
     }
 
     @Override
-    public Future<Boolean> understands(String node, Step probe) {
+    public Future<Boolean> understands(String node, PaxosMessage probe) {
         return ask(node, PeerCalls.VOTE, List.of(probe)).otherwiseEmpty().map(Objects::nonNull);
     }
 
@@ -106,16 +106,6 @@ final class ClusterVoters implements PaxosPorts {
     @Override
     public Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos) {
         return replicas.forwardRead(node, key, deadlineNanos);
-    }
-
-    @Override
-    public Future<Void> borrowTurn(String node, String key, long deadlineNanos) {
-        return replicas.borrowTurn(node, key, deadlineNanos);
-    }
-
-    @Override
-    public Future<Boolean> usesTurn(String node, String key) {
-        return replicas.usesTurn(node, key);
     }
 
     @Override

@@ -131,12 +131,14 @@ public final class CoordinatorService {
                 new Placement(starting.quorum().n(), config.cluster().vnodes());
         VoterMonitor.Host voter =
                 new VoterMonitor.Host(settings, placement, members, moves, scheduler, ports.entropy());
-        paxos = new Paxos(voter, starting.voter(), replication, voters, view::layout, hints, largeReads);
-        coordinator = coordinator(config, settings, replication, hints, largeReads, ports);
+        Forwarder forwarder = NodeOptions.forwarder(config, members.levels(), replication, ports.entropy());
+        Paxos.Shared shared = new Paxos.Shared(replication, view::layout, hints, largeReads, forwarder);
+        paxos = new Paxos(voter, starting.voter(), voters, shared);
+        coordinator = new Coordinator(settings, replication, view::layout, hints, paxos, largeReads, forwarder);
         repair = repair(settings, replication, backoff);
         oldFiles = new OldFiles(settings, replication, new OldFiles.Host(members, transfer, storage, peers()));
         purges = purges(settings, replication);
-        requests = new RequestService(coordinator, paxos.proposer(), members, storage, replication);
+        requests = new RequestService(coordinator, paxos, members, storage, replication);
         ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
         watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
         HealthMonitor health = new HealthMonitor(settings, view, peers(), watches(), scheduler);
@@ -147,7 +149,7 @@ public final class CoordinatorService {
         movePorts.addTo(clusterHandlers, moves, replication, views::current);
         voters.addTo(clusterHandlers, paxos);
         watches.addTo(clusterHandlers);
-        new HomeService(paxos.proposer(), repair, peers(), storage).addTo(clusterHandlers);
+        new HomeService(paxos, repair, peers(), storage).addTo(clusterHandlers);
         new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
                 .addTo(clusterHandlers);
         answerPurgesAndLists();
@@ -301,7 +303,7 @@ public final class CoordinatorService {
                 new AntiEntropy(settings, ports, storage::walk, bucketDigests(settings.self()), membership::ring);
         HintedHandoff hints = new HintedHandoff(
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
-        return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos.proposer()::rewrite));
+        return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos::rewrite));
     }
 
     public Purges purges() {
@@ -319,16 +321,5 @@ public final class CoordinatorService {
 
     public Coordinator coordinator() {
         return coordinator;
-    }
-
-    private Coordinator coordinator(
-            KvorumConfig config,
-            ReplicationSettings settings,
-            ReplicationPorts replication,
-            Hints hints,
-            LargeReads largeReads,
-            Ports ports) {
-        Forwarder forwarder = NodeOptions.forwarder(config, members().levels(), replication, ports.entropy());
-        return new Coordinator(settings, replication, view::layout, hints, paxos.proposer(), largeReads, forwarder);
     }
 }

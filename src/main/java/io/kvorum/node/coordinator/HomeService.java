@@ -7,13 +7,13 @@ import io.kvorum.replication.repair.Repair;
 import io.vertx.core.Future;
 
 /** The home loop's handlers for {@link FrontMessages}. */
-record HomeService(PaxosCoordinator rounds, Repair repair, Peers peers, OwnStorage storage) {
+record HomeService(PaxosCoordinator paxos, Repair repair, Peers peers, OwnStorage storage) {
     void addTo(HandlerTable clusterHandlers) {
         clusterHandlers
-                .on(FrontMessages.PaxosWrite.class, write -> rounds.write(write.request(), write.replicas()))
-                .on(FrontMessages.PaxosFinish.class, write -> rounds.finish(write.request(), write.sent()))
-                .on(FrontMessages.PaxosRead.class, read -> rounds.read(read.key(), read.deadlineNanos()))
-                .on(FrontMessages.ReadReserved.class, read -> rounds.readReserved(read.key(), read.deadlineNanos()))
+                .on(FrontMessages.PaxosWrite.class, write -> paxos.write(write.request(), write.replicas()))
+                .on(FrontMessages.PaxosFinish.class, write -> paxos.finish(write.request(), write.sent()))
+                .on(FrontMessages.PaxosRead.class, read -> paxos.read(read.key(), read.deadlineNanos()))
+                .on(FrontMessages.ReadReserved.class, read -> paxos.readReserved(read.key(), read.deadlineNanos()))
                 .on(
                         FrontMessages.Settle.class,
                         settle -> repair.openPromises().settle(settle.key()).mapEmpty())

@@ -6,9 +6,10 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.node.state.StateFile;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
+import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
@@ -175,12 +176,13 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return renewal == null ? mint.get() : renewed().compose(done -> mint.get());
     }
 
-    /** See {@link StorageMessages.TakeSteps}. */
-    Future<List<Vote>> take(List<Step> steps, long maxBytes) {
-        // The voter list is held in place until a combined step has finished, so this wait must not time out before the
-        // step does.
-        long timeoutMillis = steps.stream().anyMatch(Step::isCombined) ? Integer.MAX_VALUE : RECORDS_TIMEOUT_MILLIS;
-        return bus.ask(new StorageMessages.TakeSteps(steps, maxBytes), timeoutMillis);
+    /** See {@link StorageMessages.StoreVotes}. */
+    Future<List<Vote>> storeVotes(List<PaxosMessage> messages, long maxBytes) {
+        // The voter list is held in place until a PrepareAndAccept is on disk, so this wait must not time out sooner.
+        long timeoutMillis = messages.stream().anyMatch(PrepareAndAccept.class::isInstance)
+                ? Integer.MAX_VALUE
+                : RECORDS_TIMEOUT_MILLIS;
+        return bus.ask(new StorageMessages.StoreVotes(messages, maxBytes), timeoutMillis);
     }
 
     /** Switches storage to a new actor. No write is minted until the switch has taken effect. */

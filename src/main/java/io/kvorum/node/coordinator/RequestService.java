@@ -11,7 +11,7 @@ import io.kvorum.replication.members.ClockMonitor;
 import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.StartupGate;
-import io.kvorum.replication.paxos.Proposer;
+import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadAnswer;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  */
 final class RequestService {
     private final Coordinator coordinator;
-    private final Proposer proposer;
+    private final Paxos paxos;
     private final StartupGate startup;
     private final LevelMonitor levels;
     private final ClockMonitor clocks;
@@ -49,10 +49,9 @@ final class RequestService {
      *
      * @param ports supplies the timing for requests that have to wait
      */
-    RequestService(
-            Coordinator coordinator, Proposer proposer, Members members, OwnStorage storage, ReplicationPorts ports) {
+    RequestService(Coordinator coordinator, Paxos paxos, Members members, OwnStorage storage, ReplicationPorts ports) {
         this.coordinator = coordinator;
-        this.proposer = proposer;
+        this.paxos = paxos;
         this.startup = members.startup();
         this.levels = members.levels();
         this.clocks = members.clocks();
@@ -120,7 +119,7 @@ final class RequestService {
         startup.requireOpen();
         return clocks.onceCompared(() -> {
             clocks.requireTime();
-            return proposer.readForwarded(read.key(), read.deadlineNanos());
+            return paxos.readForwarded(read.key(), read.deadlineNanos());
         });
     }
 

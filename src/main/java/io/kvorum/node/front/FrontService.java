@@ -72,7 +72,7 @@ public final class FrontService {
                 replication,
                 view::layout,
                 hints,
-                new HomeLoopPaxos(service.paxos().proposer(), home),
+                new HomeLoopPaxos(service.paxos(), home),
                 new LargeReads(settings.readBytes()),
                 NodeOptions.forwarder(config, service.members().levels(), replication, ports.entropy()));
     }

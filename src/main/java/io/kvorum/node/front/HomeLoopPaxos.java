@@ -14,17 +14,17 @@ import io.vertx.core.Future;
  * wait in one queue.
  */
 final class HomeLoopPaxos implements PaxosCoordinator {
-    private final PaxosCoordinator rounds;
+    private final PaxosCoordinator paxos;
     private final HomeLoop home;
 
-    HomeLoopPaxos(PaxosCoordinator rounds, HomeLoop home) {
-        this.rounds = rounds;
+    HomeLoopPaxos(PaxosCoordinator paxos, HomeLoop home) {
+        this.paxos = paxos;
         this.home = home;
     }
 
     @Override
     public void requirePossible() {
-        rounds.requirePossible();
+        paxos.requirePossible();
     }
 
     @Override

@@ -39,6 +39,7 @@ import io.vertx.core.http.PoolOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -168,8 +169,9 @@ public final class NodeOptions {
     /** Creates the forwarder of one loop. It gives ids to writes once all members support them. */
     public static Forwarder forwarder(
             KvorumConfig config, LevelMonitor levels, ReplicationPorts ports, Entropy entropy) {
-        boolean repeats = config.quorum().retryWrites() && config.conflicts() == ConflictPolicy.LWW;
-        return new Forwarder(ports, () -> repeats && levels.isReached(Level.RETRYABLE_WRITES), entropy::nextLong);
+        BooleanSupplier canGiveIds =
+                () -> config.conflicts() == ConflictPolicy.LWW && levels.isReached(Level.RETRYABLE_WRITES);
+        return new Forwarder(ports, canGiveIds, config.quorum().retryWrites(), entropy::nextLong);
     }
 
     /** Returns how long tombstones are kept, and how long the writes that they supersede may still be in transit. */

@@ -2,14 +2,14 @@ package io.kvorum.node.storage;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.quorum.Step;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Proposal;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -61,10 +61,12 @@ record StorageDemand(List<String> keys, long bytes) {
             return ofRecords(merge.records());
         } else if (message instanceof StorageMessages.Receive receive) {
             return ofRecords(receive.records());
-        } else if (message instanceof StorageMessages.TakeSteps take) {
+        } else if (message instanceof StorageMessages.StoreVotes votes) {
             return ofKeys(
-                    take.steps().stream().map(Step::key),
-                    length(take.steps().stream().map(Step::record).filter(Objects::nonNull)));
+                    votes.messages().stream().map(PaxosMessage::key),
+                    length(votes.messages().stream()
+                            .filter(Proposal.class::isInstance)
+                            .map(paxos -> ((Proposal) paxos).record())));
         } else if (message instanceof StorageMessages.Purge purge) {
             return ofKeys(purge.request().tombstones().stream().map(PurgeRequest.Tombstone::key), 0);
         } else if (message instanceof StorageMessages.PurgeReserved purge) {

@@ -186,7 +186,7 @@ public final class StorageService {
                 .on(StorageMessages.ChangeExpiry.class, this::changeExpiry)
                 .on(StorageMessages.UnlessAbandoned.class, this::unlessAbandoned)
                 .on(StorageMessages.MintDot.class, mint -> Future.succeededFuture(engine.mintDot()))
-                .on(StorageMessages.TakeSteps.class, take -> votes.take(take.steps(), take.maxBytes()))
+                .on(StorageMessages.StoreVotes.class, store -> votes.cast(store.messages(), store.maxBytes()))
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), appender::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))

@@ -2,19 +2,19 @@ package io.kvorum.node.storage;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Proposal;
+import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.storage.engine.PendingVote;
 import io.kvorum.storage.engine.StorageEngine;
-import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies Paxos steps to local storage, and returns the acceptor's votes once they are durable. Used on the store's
+ * Applies Paxos messages to local storage, and returns the acceptor's votes once they are durable. Used on the store's
  * thread.
  */
 final class StoredVotes {
@@ -26,14 +26,15 @@ final class StoredVotes {
         this.clock = clock;
     }
 
-    Future<List<Vote>> take(List<Step> steps, long maxBytes) {
-        List<PendingVote> pending = new ArrayList<>(steps.size());
+    Future<List<Vote>> cast(List<PaxosMessage> messages, long maxBytes) {
+        List<PendingVote> pending = new ArrayList<>(messages.size());
         long bytes = 0;
         long last = 0;
-        for (Step step : steps) {
-            PendingVote one = take(step, bytes < maxBytes);
-            Record held = one.vote().held();
-            bytes += held == null || steps.size() == 1 ? 0 : held.line().length;
+        for (PaxosMessage message : messages) {
+            PendingVote one = cast(message, bytes < maxBytes);
+            if (messages.size() > 1 && one.vote() instanceof Vote.Granted granted) {
+                bytes += granted.held().map(held -> held.line().length).orElse(0);
+            }
             last = Math.max(last, one.sequence());
             pending.add(one);
         }
@@ -42,22 +43,22 @@ final class StoredVotes {
         return votes.future();
     }
 
-    private PendingVote take(Step step, boolean hasRoom) {
+    private PendingVote cast(PaxosMessage message, boolean hasMemory) {
         try {
-            if (!hasRoom && step.record() == null) {
+            if (!hasMemory && !(message instanceof Proposal)) {
                 throw new KvorumException(
                         FailureCode.OVERLOADED, "Too many large records are being read at once; try again");
             }
-            return engine.acceptor().vote(step, clock.wallMillis());
+            return engine.acceptor().vote(message, clock.wallMillis());
         } catch (KvorumException refused) {
-            return new PendingVote(Vote.failed(refused), 0);
+            return new PendingVote(new Vote.Failed(refused), 0);
         }
     }
 
     private static List<Vote> told(List<PendingVote> pending, Throwable failureOrNull) {
         List<Vote> votes = new ArrayList<>(pending.size());
         for (PendingVote one : pending) {
-            votes.add(failureOrNull == null || one.sequence() == 0 ? one.vote() : Vote.failed(failureOrNull));
+            votes.add(failureOrNull == null || one.sequence() == 0 ? one.vote() : Vote.Failed.of(failureOrNull));
         }
         return votes;
     }

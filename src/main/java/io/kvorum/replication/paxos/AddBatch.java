@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Adds that share one write. Each is judged against the sum of those before it, and only the last sum is stored. The earlier sums count
+ * A batch of adds without ids that share one write. Each is judged against the sum of those before it, and only the last sum is stored. The earlier sums count
  * as written and replaced at once, under ETags that no replica ever holds.
  */
 final class AddBatch {
@@ -24,6 +24,8 @@ final class AddBatch {
     private List<Dot> dots;
 
     /**
+     * What became of one add.
+     *
      * @param found the value that the add met, null for none
      * @param made what it wrote, null when it was refused
      */
@@ -50,7 +52,7 @@ final class AddBatch {
     }
 
     /** The last sum that the adds make of a value which they {@link #changes change}. */
-    Sibling propose(Sibling valueOrNull, HybridTimestamp round, long nowMillis) {
+    Sibling propose(Sibling valueOrNull, HybridTimestamp ballot, long nowMillis) {
         verdicts = new ArrayList<>(adds.size());
         Sibling last = valueOrNull;
         for (int i = 0; i < adds.size(); i++) {
@@ -58,7 +60,7 @@ final class AddBatch {
             if (add.isOpen()) {
                 Sibling found = last == null || last.isOver(nowMillis) ? null : last;
                 Sibling made = Effects.applies(add.request(), found)
-                        ? Effects.written(add.request(), found, dots.get(i), round, nowMillis)
+                        ? Effects.written(add.request(), found, dots.get(i), ballot, nowMillis)
                         : null;
                 verdicts.add(new Verdict(add, found, made));
                 last = made == null ? last : made;
@@ -68,31 +70,30 @@ final class AddBatch {
     }
 
     /** Answers all adds, once a majority holds the proposed sum. */
-    void answerAsProposed(ReadAnswer decided, long nowMillis) {
+    void answerAsProposed(ReadAnswer chosen, long nowMillis) {
         for (Verdict verdict : verdicts) {
             if (verdict.made() == null) {
-                refuse(verdict.add(), showing(decided, verdict.found()), nowMillis);
+                refuse(verdict.add(), showing(chosen, verdict.found()), nowMillis);
             } else {
-                Versioned state = showing(decided, verdict.made()).versioned();
+                Versioned state = showing(chosen, verdict.made()).versioned();
                 verdict.add()
                         .answer()
-                        .tryComplete(
-                                new WriteAnswer(decided.key(), state, state.maxTimestamp(), decided.quorumResult()));
+                        .tryComplete(new WriteAnswer(chosen.key(), state, state.maxTimestamp(), chosen.quorumResult()));
             }
         }
     }
 
-    private static ReadAnswer showing(ReadAnswer decided, Sibling valueOrNull) {
-        Versioned state = decided.versioned();
+    private static ReadAnswer showing(ReadAnswer chosen, Sibling valueOrNull) {
+        Versioned state = chosen.versioned();
         return new ReadAnswer(
-                decided.key(),
+                chosen.key(),
                 valueOrNull == null ? Versioned.empty() : state.afterRound(state.maxTimestamp(), valueOrNull),
-                decided.quorumResult());
+                chosen.quorumResult());
     }
 
     /** Answers all adds, once a majority holds a state that none of them changes. */
-    void refuseAll(ReadAnswer decided, long nowMillis) {
-        adds.stream().filter(PendingWrite::isOpen).forEach(add -> refuse(add, decided, nowMillis));
+    void refuseAll(ReadAnswer chosen, long nowMillis) {
+        adds.stream().filter(PendingWrite::isOpen).forEach(add -> refuse(add, chosen, nowMillis));
     }
 
     private static void refuse(PendingWrite add, ReadAnswer standing, long nowMillis) {

@@ -1,14 +1,16 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.request.Waits;
+import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 
-/** What the rounds of a request, or of a batch of requests, make of a key. CASPaxos calls this the change function. */
+/** The change function of CASPaxos: what a request, or a batch of requests, makes of the state that a round finds. */
 interface Change {
-    /** Whether it takes a round, given the key's last write; that is null when there is none. If not, a look can answer. */
+    /** Whether the change needs a round, given the key's last write, which is null if there is none. If not, a read can answer. */
     boolean changes(Sibling last);
 
     /** Completes when the next round may begin. */
@@ -17,14 +19,14 @@ interface Change {
     }
 
     /**
-     * What a round writes.
+     * The state that a round proposes.
      *
-     * @param found the join of what a majority held when it promised
+     * @param found the merged states in the promises of a majority
      * @param floorMillis the highest promise floor of that majority
      */
-    Versioned next(Versioned found, HybridTimestamp round, long nowMillis, long floorMillis);
+    Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis);
 
-    /** Whether {@link #next} writes the key's receipts itself. Rounds that cross such a change cannot make its outcome unknown. */
+    /** Whether {@link #next} writes the key's receipts itself. A competing round cannot make the outcome of such a change unknown. */
     default boolean hasReceipts() {
         return false;
     }
@@ -34,10 +36,10 @@ interface Change {
         return false;
     }
 
-    /** Until when a plain write of the key could show itself again: one that the round found, or a request's own first attempt. */
+    /** Until when a plain write of the key could still arrive: one that the round found, or the request's own first attempt. */
     long plainUntilMillis(Versioned found);
 
-    /** Notes for each request of this change what it waits for from now on. */
+    /** Records what each request of this change waits for from now on, for the log of slow requests. */
     void waitFor(Waits.Cause cause);
 
     /** Whether some replica may hold a write of this change. */
@@ -45,4 +47,40 @@ interface Change {
 
     /** Whether a client is told of a successful write once this state is chosen. W replicas must hold it then. */
     boolean standsIn(Versioned state);
+
+    /** The state with this last write, or with a tombstone if that is null, under the round's ballot. */
+    static Versioned keeping(Versioned found, Sibling last, HybridTimestamp ballot) {
+        return found.afterRound(ballot, last == null ? new Sibling(Dot.NONE, ballot, null) : last);
+    }
+
+    /** The change of a read. Its round proposes the state that it found, with a tombstone in place of an expired value. */
+    record Identity() implements Change {
+        @Override
+        public boolean changes(Sibling last) {
+            return false;
+        }
+
+        @Override
+        public Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis) {
+            return keeping(found, found.shownAt(nowMillis).last(), ballot);
+        }
+
+        @Override
+        public long plainUntilMillis(Versioned found) {
+            return ReservedKeys.plainUntilMillis(found);
+        }
+
+        @Override
+        public void waitFor(Waits.Cause cause) {}
+
+        @Override
+        public boolean mayBeWritten() {
+            return false;
+        }
+
+        @Override
+        public boolean standsIn(Versioned state) {
+            return false;
+        }
+    }
 }

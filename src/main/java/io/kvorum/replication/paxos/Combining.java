@@ -1,8 +1,9 @@
 package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
+import io.kvorum.paxos.Vote;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -15,36 +16,33 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a round sends both its steps as {@linkplain Step#combined one}. Such a round can no longer tell its client that nothing
- * was written if the other replicas turn out to be gone. So it is for a home whose replicas all take writes, and which is busy or has
- * clients that can repeat theirs. Used on the coordinator's loop.
+ * Decides whether a proposer may run a {@link CombinedRound}. Such a round can no longer tell its client that nothing
+ * was written if the other replicas turn out to be gone. So it is for a node whose peers all take writes, and which is
+ * busy or has clients that can repeat their writes. Used on the coordinator's loop.
  */
 final class Combining {
-    /** A round that has waited so long for one particular replica starts over in two steps. */
-    static final long PATIENCE_MILLIS = 200;
-
-    /** With three replicas, the home and any other one are a majority. */
-    private static final int REPLICAS = 3;
+    /** With three replicas, the proposer and any other one are a majority. */
+    static final int REPLICAS = 3;
 
     private static final long PAUSE_MILLIS = 1_000;
     private static final long PROBE_MILLIS = 10_000;
 
-    /** A TTL counts from the home's clock alone, so a clock that is further ahead would cut it short. */
+    /** A TTL counts from the proposer's clock alone, so a peer's clock that is further ahead would cut it short. */
     private static final long MAX_AHEAD_MILLIS = 2;
 
-    /** By so much the home's own vote may take longer than a peer's, before two steps without the home count as faster. */
+    /** How much longer this node's own vote may take than a peer's, before two phases without it count as faster. */
     private static final long MAX_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final String self;
     private final int minBusyKeys;
     private final ReplicationPorts ports;
-    private final PaxosPorts rounds;
+    private final PaxosPorts paxosPorts;
     private final KeyQueues queues;
 
-    /** The nodes that have accepted a write, and failed no step since. */
+    /** The nodes that have accepted a proposal, and failed no call since. */
     private final Set<String> healthy = new HashSet<>();
 
-    /** The nodes whose build knows combined steps. */
+    /** The nodes whose build knows {@link PrepareAndAccept}. */
     private final Set<String> capable = new HashSet<>();
 
     private final Map<String, Long> nextProbeNanos = new HashMap<>();
@@ -53,25 +51,26 @@ final class Combining {
     /** How long the last vote of a peer took that needed its disk. */
     private long peerVoteNanos;
 
-    /** Whether this node's last such vote was about as fast. */
+    /** Whether this node's last vote that needed its disk was about as fast as the peer's. */
     private boolean keepsUp = true;
 
-    Combining(ReplicationSettings settings, ReplicationPorts ports, PaxosPorts rounds, KeyQueues queues) {
+    Combining(ReplicationSettings settings, ReplicationPorts ports, PaxosPorts paxosPorts, KeyQueues queues) {
         this.self = settings.self();
         this.minBusyKeys = settings.busy().writes();
         this.ports = ports;
-        this.rounds = rounds;
+        this.paxosPorts = paxosPorts;
         this.queues = queues;
         this.pausedUntilNanos = ports.clock().nanoTime();
         capable.add(self);
     }
 
+    /** A write without receipts is combined only at the key's first replica, where no other node's round competes with it. */
     boolean suits(String key, Change change, VoteGate.Electorate electorate) {
         List<String> nodes = electorate.nodes();
         if (electorate.layout().isMoving()
                 || electorate.layout().spec().n() != REPLICAS
                 || nodes.size() != REPLICAS
-                || !nodes.get(0).equals(self)
+                || !(change.hasReceipts() ? nodes.contains(self) : nodes.get(0).equals(self))
                 || !isWorthwhile(change)
                 || !ports.isOver(pausedUntilNanos)) {
             return false;
@@ -84,23 +83,23 @@ final class Combining {
                 return false;
             }
             if (!capable.contains(node)) {
-                probe(node, Step.probe(electorate.list(), key));
+                probe(node, new PaxosMessage.Probe(electorate.list(), key));
                 all = false;
             }
         }
         return all;
     }
 
-    /** A busy node saves calls. Any other saves only time, and none if its disk is slow, which a round of two steps can do without. */
+    /** A busy node saves calls. An idle one saves only time, and none if its disk is slow, which two phases can do without. */
     private boolean isWorthwhile(Change change) {
         return queues.busyKeys() >= minBusyKeys || (change.isRepeatable() && keepsUp);
     }
 
-    private void probe(String node, Step probe) {
+    private void probe(String node, PaxosMessage probe) {
         Long due = nextProbeNanos.get(node);
         if (due == null || ports.isOver(due)) {
             nextProbeNanos.put(node, ports.nanosIn(PROBE_MILLIS));
-            rounds.understands(node, probe).onSuccess(understood -> {
+            paxosPorts.understands(node, probe).onSuccess(understood -> {
                 if (understood) {
                     capable.add(node);
                 }
@@ -108,20 +107,21 @@ final class Combining {
         }
     }
 
-    /** To be told every vote, and how long it took. */
-    void heard(String node, Step step, Vote vote, long tookNanos) {
-        if (vote.isYes()) {
-            if (!step.isRead()) {
+    /** Takes every vote, and how long it took. */
+    void heard(String node, PaxosMessage message, Vote vote, long tookNanos) {
+        if (vote instanceof Vote.Granted granted) {
+            if (!(vote instanceof Vote.State)) {
                 timed(node, tookNanos);
             }
-            if (vote.clockMillis() - ports.clock().wallMillis() > MAX_AHEAD_MILLIS) {
+            if (granted.clockMillis() - ports.clock().wallMillis() > MAX_AHEAD_MILLIS) {
                 healthy.remove(node);
-            } else if (step.record() != null) {
+            } else if (vote instanceof Vote.Accepted) {
                 healthy.add(node);
             }
-        } else if (vote.failure() != null && !step.borrowsTurn()) {
+        } else if (vote instanceof Vote.Failed failed) {
             healthy.remove(node);
-            if (step.isCombined() && ReplicaFailures.is(vote.failure(), FailureCode.INVALID_REQUEST)) {
+            if (message instanceof PrepareAndAccept
+                    && ReplicaFailures.is(failed.cause(), FailureCode.INVALID_REQUEST)) {
                 // The node was downgraded.
                 capable.remove(node);
             }
@@ -136,7 +136,7 @@ final class Combining {
         }
     }
 
-    /** A round has run out of patience, and the next ones probably would. */
+    /** Stops combining for a while. One round has run out of patience, and the next ones probably would. */
     void pause() {
         // A disk that hangs casts no vote that could show it.
         keepsUp = false;

@@ -14,7 +14,7 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 
-/** What one write makes of the value that a round finds, or why it is refused. That value is null when the key has none. Pure. */
+/** Computes what one write makes of the value that a round finds, or why it is refused. That value is null when the key has none. Pure. */
 final class Effects {
     private Effects() {}
 
@@ -29,19 +29,19 @@ final class Effects {
                 : request.changes(found);
     }
 
-    /** What a request writes that {@link #applies}. */
-    static Sibling written(WriteRequest request, Sibling found, Dot dot, HybridTimestamp round, long nowMillis) {
+    /** The sibling that a request writes, if it {@link #applies}. */
+    static Sibling written(WriteRequest request, Sibling found, Dot dot, HybridTimestamp ballot, long nowMillis) {
         if (request.isAdd()) {
             long sum = Addition.of(request.options()).sum(found).orElseThrow();
             Value number = new Value(Long.toString(sum).getBytes(StandardCharsets.US_ASCII), null, true);
             Expiry expiry = found == null && request.expiry() != null ? request.expiry() : Expiry.of(found);
-            return new Sibling(dot, round, number, expiry.beside(Attributes.of(number), nowMillis));
+            return new Sibling(dot, ballot, number, expiry.beside(Attributes.of(number), nowMillis));
         }
         Value value = request.changesExpiry() ? found.value() : request.value();
         Attributes beside =
                 request.changesExpiry() ? found.attributes().without(Attribute.RECEIPTS) : request.attributes();
         Expiry expiry = request.keepsExpiry() ? Expiry.of(found) : request.expiry();
-        return new Sibling(dot, round, value, expiry == null ? beside : expiry.beside(beside, nowMillis));
+        return new Sibling(dot, ballot, value, expiry == null ? beside : expiry.beside(beside, nowMillis));
     }
 
     /** Why a request does not apply to a key in this state. */

@@ -15,18 +15,19 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Lets the requests of one key take turns, because rounds that cross refuse each other. Requests that wait can share a round:
+ * The queues in which this node's requests to one key take turns, because concurrent rounds preempt each other. Requests that wait can share a round:
  *
  * <ul>
- *   <li>A read takes the result of any round that began after the read came.
- *   <li>A read that has looked at a majority also takes an earlier round's result, unless it saw a later write. Nothing later can have
- *       been chosen before it came. So reads of a busy key need not wait for the disk.
+ *   <li>A read takes the result of any round that began after the read arrived.
+ *   <li>A read that has read a majority also takes an earlier round's result, unless it saw a later write. Nothing later can have
+ *       been chosen before the read arrived. So reads of a busy key need not wait for the disk.
  *   <li>Of plain writes that wait in a row, only the last one runs. The others count as written just before it and replaced at once.
  *   <li>Adds that wait go in one write, and so do plain writes with ids. They leave the queue together, and whatever becomes of that write is their outcome.
  * </ul>
@@ -36,14 +37,14 @@ import java.util.function.Supplier;
  */
 public final class KeyQueues {
     private final ReplicationPorts ports;
-    /** Who waits, for each key of which a request has its turn. */
+    /** The waiting requests of each key whose turn some request has. */
     private final Map<String, Waiters> waiting = new HashMap<>();
 
     /** What a request does in its own turn. */
     @FunctionalInterface
     interface Work<T> {
         /** Runs the request, and tells {@code decided} the key's state once a majority holds it. The requests that share the round get that. */
-        Future<T> run(Consumer<ReadAnswer> decided);
+        Future<T> run(Consumer<ReadAnswer> chosen);
     }
 
     /** Which other requests' rounds can answer a request. */
@@ -51,13 +52,10 @@ public final class KeyQueues {
 
     private record Alone() implements Sharing {}
 
-    /** Another node, for all its requests of the key. */
-    private record Borrower() implements Sharing {}
+    /** A read, with the merged states of a majority from after its arrival if it has read them. */
+    private record Read(Optional<Versioned> seen) implements Sharing {}
 
-    /** @param seen the join of what a majority held after the read came; null when it has not looked */
-    private record Read(Versioned seen) implements Sharing {}
-
-    /** @param w only a write that reaches as many replicas may stand in for this one */
+    /** A write without a condition or an id. Only one with the same W may stand in for it. */
     private record PlainWrite(int w) implements Sharing {}
 
     private record Batched(PendingWrite write) implements Sharing {}
@@ -66,6 +64,8 @@ public final class KeyQueues {
     private sealed interface Turn {}
 
     /**
+     * The request runs itself.
+     *
      * @param sharers the requests that its round answers too
      * @param batch those that go in its write, itself included; empty unless it is a {@link PendingWrite}
      */
@@ -74,7 +74,7 @@ public final class KeyQueues {
     /** A request has gone into the write of another one. */
     private record Joined() implements Turn {}
 
-    private record Shared(ReadAnswer decided) implements Turn {}
+    private record Shared(ReadAnswer chosen) implements Turn {}
 
     private static final class Waiter {
         private final Sharing sharing;
@@ -87,56 +87,33 @@ public final class KeyQueues {
 
     /** The requests that wait for one key, oldest first. */
     private static final class Waiters {
-        private static final int COUNT_ANEW = -1;
-
         private final Set<Waiter> all = new LinkedHashSet<>();
-        /** Those of them that read, so that a turn need not search a long queue of writes. */
+        /** The reads among them, so that a turn need not search a long queue of writes. */
         private final Set<Waiter> reads = new LinkedHashSet<>();
-
-        /** Other nodes. They are not among {@link #all}. */
-        private final Set<Waiter> borrowers = new LinkedHashSet<>();
-        /** So many of them come before the next request of this node. */
-        private int borrowersDue = COUNT_ANEW;
         /** The result of the last round since the key became busy; null before. */
-        private ReadAnswer decided;
+        private ReadAnswer chosen;
         /** What has to end before the turn is passed on. */
         private Future<?> lingering = Future.succeededFuture();
 
         void add(Waiter waiter) {
-            (waiter.sharing instanceof Borrower ? borrowers : all).add(waiter);
+            all.add(waiter);
             if (waiter.sharing instanceof Read) {
                 reads.add(waiter);
             }
         }
 
-        /** Says whether it was still waiting. */
+        /** Removes the request, and says whether it was still waiting. */
         boolean remove(Waiter waiter) {
             reads.remove(waiter);
-            return all.remove(waiter) || borrowers.remove(waiter);
+            return all.remove(waiter);
         }
 
         boolean isEmpty() {
-            return all.isEmpty() && borrowers.isEmpty();
-        }
-
-        /** The nodes go round-robin. Each waits here with one request only, and would starve behind a long queue of this node. */
-        void giveTurn() {
-            if (borrowersDue == COUNT_ANEW) {
-                borrowersDue = borrowers.size();
-            }
-            if (borrowers.isEmpty() || (borrowersDue == 0 && !all.isEmpty())) {
-                borrowersDue = COUNT_ANEW;
-                giveOwnTurn();
-                return;
-            }
-            borrowersDue = Math.max(0, borrowersDue - 1);
-            Waiter next = borrowers.iterator().next();
-            remove(next);
-            next.turn.complete(new Own(List.of(), List.of()));
+            return all.isEmpty();
         }
 
         /** Gives the turn to the oldest request, or to the last of the plain writes that begin with it. */
-        private void giveOwnTurn() {
+        void giveTurn() {
             Iterator<Waiter> queue = all.iterator();
             Waiter runs = queue.next();
             List<Waiter> sharers = new ArrayList<>();
@@ -178,32 +155,30 @@ public final class KeyQueues {
         return turn(key, deadlineNanos, new Alone()).compose(turn -> run(key, (Own) turn, work));
     }
 
-    /** The same for a read, which another request's round may answer. */
+    /** Like {@link #inTurn}, for a read, which another request's round may answer. */
     Future<ReadAnswer> read(String key, long deadlineNanos, Supplier<Future<ReadAnswer>> read) {
-        return read(key, deadlineNanos, null, read);
+        return read(key, deadlineNanos, Optional.empty(), read);
     }
 
-    /** The same for a read that has seen this at a majority. */
-    Future<ReadAnswer> read(String key, long deadlineNanos, Versioned seen, Supplier<Future<ReadAnswer>> read) {
+    /** Queues a read that may have seen a state at a majority. A round that chose that state or a later one answers it. */
+    Future<ReadAnswer> read(
+            String key, long deadlineNanos, Optional<Versioned> seen, Supplier<Future<ReadAnswer>> read) {
         Waiters waiters = waiting.get(key);
-        if (waiters != null
-                && waiters.decided != null
-                && isReadable(waiters.decided)
-                && covers(waiters.decided, seen)) {
-            return Future.succeededFuture(waiters.decided);
+        if (waiters != null && waiters.chosen != null && isReadable(waiters.chosen) && covers(waiters.chosen, seen)) {
+            return Future.succeededFuture(waiters.chosen);
         }
         return inTurnOrShared(
                 key,
                 deadlineNanos,
                 new Read(seen),
-                decided -> read.get().onSuccess(decided::accept),
+                chosen -> read.get().onSuccess(chosen::accept),
                 Future::succeededFuture);
     }
 
     /**
-     * The same for a write without a condition, which a later one may replace before it runs.
+     * Like {@link #inTurn}, for a write without a condition, which a later one may replace before it runs.
      *
-     * @param replaced answers it then, given the state that the later write made
+     * @param replaced makes its response in that case, given the state that the later write made
      */
     <T> Future<T> writePlainly(
             String key, long deadlineNanos, int w, Work<T> work, Function<ReadAnswer, Future<T>> replaced) {
@@ -211,9 +186,9 @@ public final class KeyQueues {
     }
 
     /**
-     * The same for an add or a write with an id. It ends at once when another one takes it along.
+     * Like {@link #inTurn}, for an add or a write with an id. Completes at once if it joins the batch of another write.
      *
-     * @param work writes and answers those that go together
+     * @param work proposes a batch, and responds to its writes
      */
     Future<Void> inBatch(String key, PendingWrite write, Function<List<PendingWrite>, Work<Void>> work) {
         return turn(key, write.deadlineNanos(), new Batched(write))
@@ -221,7 +196,7 @@ public final class KeyQueues {
                         turn instanceof Own own ? run(key, own, work.apply(own.batch())) : Future.succeededFuture());
     }
 
-    /** Lets the request that has the key's turn keep it until this has ended, even if it is answered before. */
+    /** Lets the request that has the key's turn keep it until the work has ended, even if it is answered sooner. */
     void keepTurnDuring(String key, Future<?> work) {
         waiting.get(key).lingering = work;
     }
@@ -231,7 +206,7 @@ public final class KeyQueues {
         return waiting.containsKey(key);
     }
 
-    /** Of how many keys some request has the turn. */
+    /** The number of keys whose turn some request has. */
     int busyKeys() {
         return waiting.size();
     }
@@ -239,56 +214,41 @@ public final class KeyQueues {
     private <T> Future<T> inTurnOrShared(
             String key, long deadlineNanos, Sharing sharing, Work<T> work, Function<ReadAnswer, Future<T>> shared) {
         return turn(key, deadlineNanos, sharing)
-                .compose(turn ->
-                        turn instanceof Own own ? run(key, own, work) : shared.apply(((Shared) turn).decided()));
+                .compose(
+                        turn -> turn instanceof Own own ? run(key, own, work) : shared.apply(((Shared) turn).chosen()));
     }
 
     private <T> Future<T> run(String key, Own turn, Work<T> work) {
-        return Coordinator.guarded(() -> work.run(decided -> share(key, turn.sharers(), decided)))
+        return Coordinator.guarded(() -> work.run(chosen -> share(key, turn.sharers(), chosen)))
                 .onComplete(ended -> waiting.get(key).lingering.onComplete(over -> leave(key)));
     }
 
-    private void share(String key, List<Waiter> sharers, ReadAnswer decided) {
+    private void share(String key, List<Waiter> sharers, ReadAnswer chosen) {
         Waiters waiters = waiting.get(key);
-        waiters.decided = decided;
+        waiters.chosen = chosen;
         if (waiters.all.isEmpty()) {
             return;
         }
         List<Waiter> answered = new ArrayList<>(sharers);
         waiters.reads.stream()
-                .filter(read -> covers(decided, ((Read) read.sharing).seen()))
+                .filter(read -> covers(chosen, ((Read) read.sharing).seen()))
                 .forEach(answered::add);
-        boolean readable = isReadable(decided);
+        boolean readable = isReadable(chosen);
         for (Waiter sharer : answered) {
             if ((readable || !(sharer.sharing instanceof Read)) && waiters.remove(sharer)) {
-                sharer.turn.complete(new Shared(decided));
+                sharer.turn.complete(new Shared(chosen));
             }
         }
     }
 
     /** The value may have expired. Only a further round may tell a reader that it is gone. */
-    private boolean isReadable(ReadAnswer decided) {
-        return decided.versioned().values().stream()
+    private boolean isReadable(ReadAnswer chosen) {
+        return chosen.versioned().values().stream()
                 .noneMatch(value -> value.isOver(ports.clock().wallMillis()));
     }
 
-    private static boolean covers(ReadAnswer decided, Versioned seenOrNull) {
-        return seenOrNull != null && !seenOrNull.isLaterThan(decided.versioned());
-    }
-
-    /** Completes when another node has the key's turn, which it keeps until {@link #takeBack}. Fails as {@link #inTurn} does. */
-    Future<?> lend(String key, long deadlineNanos) {
-        return turn(key, deadlineNanos, new Borrower());
-    }
-
-    /** Ends the turn that another node has. */
-    void takeBack(String key) {
-        leave(key);
-    }
-
-    /** Whether any request waits for the turn of a busy key. */
-    boolean isAwaited(String key) {
-        return !waiting.get(key).isEmpty();
+    private static boolean covers(ReadAnswer chosen, Optional<Versioned> seen) {
+        return seen.isPresent() && !seen.get().isLaterThan(chosen.versioned());
     }
 
     private Future<Turn> turn(String key, long deadlineNanos, Sharing sharing) {
@@ -314,7 +274,7 @@ public final class KeyQueues {
         if (waiting.get(key).isEmpty()) {
             waiting.remove(key);
         } else {
-            // Thousands may wait and each fail at once, which no stack would hold.
+            // Thousands of requests may each fail at once, and a direct call would overflow the stack.
             ports.scheduler().soon(() -> next(key));
         }
     }

@@ -3,12 +3,17 @@ package io.kvorum.replication.paxos;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.Vote;
+import io.kvorum.replication.Forwarder;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.PeerSuspicion;
+import io.kvorum.replication.PaxosCoordinator;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
@@ -16,56 +21,75 @@ import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoteGate;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.Ring;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridClock;
+import io.kvorum.version.Sibling;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The entry to this folder: this node as proposer and as acceptor of rounds, and its voter lists. */
-public final class Paxos implements Subsystem, TopologyListener {
+/** The entry to this package: wires up this node's proposers, its acceptor and its voter lists. */
+public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListener {
     private static final long FIRST_PAUSE_MILLIS = 2;
     private static final long MAX_PAUSE_MILLIS = 200;
 
+    private final ConflictPolicy policy;
     private final VoterMonitor voters;
     private final VoteGate gate;
-    private final LocalAcceptor acceptor;
-    private final LentTurns lent;
-    private final BorrowedTurns borrowed;
-    private final Proposer proposer;
+    private final PaxosMessageHandler messageHandler;
+    private final BusyKeys busyKeys;
+    private final LentTurns lentTurns;
+    private final PaxosWrites writes;
+    private final PaxosReads reads;
 
     /**
-     * @param stored what this node is as a voter; null when it is a new one
-     * @param layout the one that the coordinator goes by
+     * The parts of the coordinator that Paxos shares with plain reads and writes.
+     *
+     * @param layout the layout in force
      */
-    public Paxos(
-            VoterMonitor.Host host,
-            VoterState stored,
-            ReplicationPorts ports,
-            PaxosPorts rounds,
-            Supplier<Layout> layout,
-            Hints hints,
-            LargeReads largeReads) {
-        ReplicationSettings settings = host.settings();
-        Members members = host.members();
-        voters = new VoterMonitor(host, stored, rounds);
-        gate = new VoteGate(voters, members.membership()::layout, members.readGate());
-        KeyQueues queues = new KeyQueues(ports);
-        PeerSuspicion suspicion = new PeerSuspicion(ports);
-        lent = new LentTurns(queues, ports, this::isTurnInUseElsewhere);
-        acceptor = new LocalAcceptor(gate, lent, rounds::take);
-        HybridClock time =
-                new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
-        Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, host.entropy());
-        Combining combining = new Combining(settings, ports, rounds, queues);
-        PaxosRound.Shared shared = new PaxosRound.Shared(
-                settings, ports, rounds, members, gate, acceptor, queues, combining, hints, time, pauses);
-        borrowed = new BorrowedTurns(shared, layout, suspicion);
-        proposer = new Proposer(shared, layout, largeReads, suspicion, borrowed);
-    }
+    public record Shared(
+            ReplicationPorts ports, Supplier<Layout> layout, Hints hints, LargeReads largeReads, Forwarder forwarder) {}
 
-    private Future<Boolean> isTurnInUseElsewhere(String key) {
-        return borrowed.isInUseElsewhere(key);
+    /**
+     * Wires up Paxos for one node.
+     *
+     * @param stored the node's state as a voter; null if it is a new one
+     */
+    public Paxos(VoterMonitor.Host host, VoterState stored, PaxosPorts paxosPorts, Shared shared) {
+        ReplicationSettings settings = host.settings();
+        ReplicationPorts ports = shared.ports();
+        Members members = host.members();
+        policy = settings.policy();
+        voters = new VoterMonitor(host, stored, paxosPorts);
+        gate = new VoteGate(voters, members.membership()::layout, members.readGate());
+        messageHandler = new PaxosMessageHandler(gate, paxosPorts);
+        busyKeys = new BusyKeys(ports);
+        KeyQueues queues = new KeyQueues(ports);
+        lentTurns = new LentTurns(queues, ports.scheduler());
+        HybridClock ballots =
+                new HybridClock(ports.clock()::wallMillis, settings.retention().maxSkewMillis());
+        Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS, host.entropy());
+        Combining combining = new Combining(settings, ports, paxosPorts, queues);
+        ProposerContext context = new ProposerContext(
+                settings,
+                ports,
+                paxosPorts,
+                members,
+                gate,
+                messageHandler,
+                queues,
+                combining,
+                shared.hints(),
+                ballots,
+                backoff);
+        LocalRecords local = new LocalRecords(ports, ballots, shared.largeReads());
+        writes = new PaxosWrites(context, shared.layout(), local, busyKeys, shared.forwarder());
+        reads = new PaxosReads(context, shared.layout(), local);
     }
 
     @Override
@@ -88,23 +112,72 @@ public final class Paxos implements Subsystem, TopologyListener {
         voters.advance();
     }
 
-    /** Votes on the steps of another node's rounds, in their order. */
-    public Future<List<Vote>> cast(List<Step> steps) {
-        return acceptor.cast(steps);
+    @Override
+    public void requirePossible() {
+        if (policy != ConflictPolicy.LWW) {
+            throw new KvorumException(
+                    FailureCode.NEEDS_LWW,
+                    "This request requires conflicts=lww, but the cluster uses conflicts=siblings."
+                            + " To avoid losing concurrent updates, write with the \"context\" from a GET");
+        }
     }
 
-    /** Completes when the key's turn is that of the node which asks. */
+    @Override
+    public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
+        return gate.explaining(request.key(), writes.write(request, replicas));
+    }
+
+    @Override
+    public Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
+        return gate.explaining(request.key(), writes.finish(request, sent))
+                .recover(failure -> Future.failedFuture(
+                        ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
+                                ? failure
+                                : new KvorumException(
+                                        FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
+    }
+
+    @Override
+    public Future<ReadAnswer> read(String key, long deadlineNanos) {
+        return gate.explaining(key, reads.read(key, deadlineNanos));
+    }
+
+    @Override
+    public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
+        return gate.explaining(key, reads.readReserved(key, deadlineNanos));
+    }
+
+    @Override
+    public boolean isBeingReadAsReserved(String key) {
+        return reads.isBeingReadAsReserved(key);
+    }
+
+    /** Reads linearizably for another node, which found no chosen state at a majority. */
+    public Future<ReadAnswer> readForwarded(String key, long deadlineNanos) {
+        requirePossible();
+        return reads.readHere(key, deadlineNanos);
+    }
+
+    /** Runs a round that changes nothing, so that all replicas of the key get the same promise and record. */
+    public Future<ReadAnswer> rewrite(String key) {
+        return reads.rewrite(key);
+    }
+
+    /** Votes on the messages of another node's proposers, in their order. */
+    public Future<List<Vote>> handle(List<PaxosMessage> messages) {
+        messages.forEach(busyKeys::heard);
+        return messageHandler.handle(messages).andThen(voted -> {
+            for (PaxosMessage message : messages) {
+                if (message instanceof Accept) {
+                    lentTurns.takeBack(message.key());
+                }
+            }
+        });
+    }
+
+    /** Holds back this node's rounds of a key for a node of 0.4.0 or 0.5.0. Completes when that node may begin. */
     public Future<Void> lendTurn(String key, long deadlineNanos) {
-        return lent.lend(key, deadlineNanos);
-    }
-
-    /** Whether a round of the key runs here in a borrowed turn. */
-    public boolean usesTurn(String key) {
-        return borrowed.isInUse(key);
-    }
-
-    public Proposer proposer() {
-        return proposer;
+        return lentTurns.lend(key, deadlineNanos);
     }
 
     public VoterMonitor voters() {

@@ -1,33 +1,27 @@
 package io.kvorum.replication.paxos;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.replication.paxos.voters.VoterPorts;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.version.Dot;
 import io.vertx.core.Future;
 import java.util.List;
 
-/** This node's storage and the other nodes, as rounds see them. Used on the coordinator's loop. */
+/** This node's storage and the other nodes, as Paxos sees them. Used on the coordinator's loop. */
 public interface PaxosPorts extends VoterPorts {
-    /** Has this node's storage take the steps; yields their votes when these are on disk. */
-    Future<List<Vote>> take(List<Step> steps);
+    /** Has this node's acceptor vote on the messages; yields the votes when they are on disk. */
+    Future<List<Vote>> storeVotes(List<PaxosMessage> messages);
 
-    /** Asks another replica; ends at the latest at the deadline. */
-    Future<Vote> vote(String node, Step step, long deadlineNanos);
+    /** Sends a message to another node's acceptor; fails at the deadline at the latest. */
+    Future<Vote> send(String node, PaxosMessage message, long deadlineNanos);
 
-    /** Sends a {@link Step#probe} in a call of its own, so that its refusal fails no other step. Yields whether it was read. */
-    Future<Boolean> understands(String node, Step probe);
+    /** Sends a {@link PaxosMessage.Probe} in a call of its own, so that a refusal fails no other message. Yields whether the node could parse it. */
+    Future<Boolean> understands(String node, PaxosMessage probe);
 
     /** A dot that no other write has. */
     Future<Dot> mintDot(String key, long deadlineNanos);
 
     /** Lets another node coordinate a linearizable read, in turn with the writes that it coordinates. */
     Future<ReadAnswer> forwardRead(String node, String key, long deadlineNanos);
-
-    /** Queues at another node for the turn of a key; completes when this node has it. */
-    Future<Void> borrowTurn(String node, String key, long deadlineNanos);
-
-    /** Whether a round of the key runs at another node in a borrowed turn. */
-    Future<Boolean> usesTurn(String node, String key);
 }

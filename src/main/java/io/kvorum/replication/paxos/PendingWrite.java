@@ -8,13 +8,20 @@ import io.kvorum.version.Sibling;
 import io.vertx.core.Promise;
 
 /**
- * An add or a write with an id, from its arrival at the key's queue to its answer.
+ * An add or a write with an id, from its arrival at the key's queue to its response.
  *
  * @param sent what the request has sent to the replicas as a plain write; null if nothing
+ * @param isRepeatable whether its client can send it again, and so learn an outcome that this node cannot tell
  * @param w replicas that must hold the write
  * @param deadlineNanos when it has to be answered
  */
-record PendingWrite(WriteRequest request, Sibling sent, int w, long deadlineNanos, Promise<WriteAnswer> answer) {
+record PendingWrite(
+        WriteRequest request,
+        Sibling sent,
+        boolean isRepeatable,
+        int w,
+        long deadlineNanos,
+        Promise<WriteAnswer> answer) {
     /** Whether its client has heard nothing yet. Only such a write may get into a round. */
     boolean isOpen() {
         return !answer.future().isComplete();
@@ -35,7 +42,7 @@ record PendingWrite(WriteRequest request, Sibling sent, int w, long deadlineNano
         return sent == null && !request.isConditional() && !request.dependsOnValue();
     }
 
-    /** Legal only while no round that contains the write can be chosen. */
+    /** Fails the write if its caller has given up. Allowed only while no round that contains the write can be chosen. */
     void refuseIfAbandoned() {
         try {
             request.abandonment().check();

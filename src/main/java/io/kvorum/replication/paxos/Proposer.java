@@ -1,345 +1,186 @@
 package io.kvorum.replication.paxos;
 
-import io.kvorum.failure.FailureCode;
-import io.kvorum.failure.KvorumException;
-import io.kvorum.port.Scheduler;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.LargeReads;
+import io.kvorum.quorum.VoteTally;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.PaxosCoordinator;
-import io.kvorum.replication.PeerSuspicion;
-import io.kvorum.replication.ReplicaFailures;
-import io.kvorum.replication.Replicas;
-import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.paxos.voters.VoteGate;
+import io.kvorum.request.QuorumResult;
 import io.kvorum.request.ReadAnswer;
-import io.kvorum.request.RequestFields;
-import io.kvorum.request.Waits;
-import io.kvorum.request.WriteAnswer;
-import io.kvorum.request.WriteRequest;
-import io.kvorum.ring.PreferenceList;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
+import io.kvorum.version.Receipts;
 import io.kvorum.version.Record;
-import io.kvorum.version.Sibling;
+import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
-/** Conditional writes, linearizable reads, and all requests of reserved keys: when each begins, and what its client hears. */
-public final class Proposer implements PaxosCoordinator {
-    private static final int WAY_BACK_SHARE = 8;
+/**
+ * The Paxos proposer for one request to one key. It prepares a ballot at a majority, applies the request's
+ * {@link Change} to the latest state that they hold, and has a majority accept the result. A round that fails is
+ * followed by one with a higher ballot, until the deadline. The proposer is also the only learner. Used once, on the
+ * coordinator's loop.
+ */
+final class Proposer {
+    private final String key;
+    private final Change change;
+    private final ToIntFunction<QuorumSpec> w;
+    private final ProposerContext context;
+    private final AcceptorCalls acceptors;
 
-    private final PaxosRound.Shared shared;
-    private final ReplicationSettings settings;
-    private final ReplicationPorts ports;
-    private final Supplier<Layout> layout;
-    private final LargeReads largeReads;
-    private final BatchRounds batches;
-    private final Homes homes;
-    private final PeerSuspicion suspicion;
-    private final BorrowedTurns turns;
-    /** Reads that this node coordinates wait here for each other, so that many of them make one look and one call to the key's home. */
-    private final KeyQueues linearizableReads;
-    /** The same for plain reads of reserved keys. They wait apart, because a key that is busy here is known to be reserved. */
-    private final KeyQueues reservedReads;
-    /** Reserved keys whose reads have just waited for each other. They are answered together, so their clients ask again together. */
-    private final Set<String> crowded = new HashSet<>();
+    /**
+     * What a majority of the acceptors holds.
+     *
+     * @param isChosen whether no later round can find an older state. Only then may a client be told
+     */
+    record Learned(ReadAnswer state, boolean isChosen) {}
 
-    Proposer(
-            PaxosRound.Shared shared,
-            Supplier<Layout> layout,
-            LargeReads largeReads,
-            PeerSuspicion suspicion,
-            BorrowedTurns turns) {
-        this.suspicion = suspicion;
-        this.turns = turns;
-        this.shared = shared;
-        this.settings = shared.settings();
-        this.ports = shared.ports();
-        this.layout = layout;
-        this.largeReads = largeReads;
-        this.batches = new BatchRounds(shared, turns, this::withMemory);
-        this.homes = new Homes(settings.self(), ports);
-        this.linearizableReads = new KeyQueues(ports);
-        this.reservedReads = new KeyQueues(ports);
-    }
-
-    @Override
-    public void requirePossible() {
-        if (settings.policy() != ConflictPolicy.LWW) {
-            throw new KvorumException(
-                    FailureCode.NEEDS_LWW,
-                    "This request requires conflicts=lww, but the cluster uses conflicts=siblings."
-                            + " To avoid losing concurrent updates, write with the \"context\" from a GET");
-        }
-    }
-
-    /** Rounds are right wherever they run. They queue at one node only so that they do not cross. */
-    @Override
-    public Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
-        request.waits().waitFor(Waits.Cause.PEER);
-        // A borrowed turn ends when its lender has the write, and the next round could overtake it at further replicas.
-        boolean borrows = replicas.contains(settings.self()) && turns.isPossible() && w(request) <= majority();
-        Future<WriteAnswer> answer = request.forwarded() || borrows
-                ? writeHere(request)
-                : homes.ofWrite(request, replicas).compose(home -> forwardHome(request, home));
-        return shared.voters().explaining(request.key(), answer);
-    }
-
-    private Future<WriteAnswer> forwardHome(WriteRequest request, String home) {
-        if (home.equals(settings.self())) {
-            return writeHere(request);
-        }
-        return homes.forward(home, request)
-                .recover(failure -> ReplicaFailures.isForAnother(failure)
-                                && !ReplicaFailures.is(failure, FailureCode.OVERLOADED)
-                                && ports.millisUntil(request.deadlineNanos()) >= Coordinator.MIN_MILLIS
-                        ? writeHere(request)
-                        : Future.failedFuture(failure));
-    }
-
-    private String home(String key) {
-        for (String node : layout.get().ring().replicas(key).nodes()) {
-            if (!suspicion.isSilent(node)) {
-                return node;
-            }
-        }
-        return settings.self();
-    }
-
-    private Future<WriteAnswer> writeHere(WriteRequest request) {
-        request.waits().waitFor(Waits.Cause.KEY);
-        if (request.isAdd() || request.options().says(RequestFields.ID)) {
-            return inBatch(request, null);
-        }
-        String key = request.key();
-        KeyQueues.Work<WriteAnswer> work =
-                decided -> withMemory(key, request.deadlineNanos(), own -> propose(request, own, decided));
-        return request.isConditional() || request.dependsOnValue()
-                ? shared.queues().inTurn(key, request.deadlineNanos(), work)
-                : shared.queues()
-                        .writePlainly(
-                                key, request.deadlineNanos(), w(request), work, later -> replaced(request, later));
-    }
-
-    private Future<WriteAnswer> inBatch(WriteRequest request, Sibling sent) {
-        return batches.write(request, sent, Math.max(w(request), majority()), deadlineOf(request));
-    }
-
-    /** The replicas that must hold the write, by the present layout. */
-    private int w(WriteRequest request) {
-        return Layout.required(request.w(), QuorumSpec::w)
-                .applyAsInt(layout.get().spec());
-    }
-
-    private int majority() {
-        return layout.get().spec().majority();
-    }
-
-    /** Dots are minted in turn: a later one of this actor would cover those that still wait. */
-    private Future<WriteAnswer> propose(WriteRequest request, Versioned own, Consumer<ReadAnswer> whenDecided) {
-        request.waits().waitFor(Waits.Cause.DISK);
-        return shared.rounds()
-                .mintDot(request.key(), request.deadlineNanos())
-                .compose(dot -> write(request, Proposal.of(request, dot), seen(request), own, whenDecided));
-    }
-
-    /** The answer to a write that took effect just before the one that made this state. It gets an ETag that no replica ever holds. */
-    private Future<WriteAnswer> replaced(WriteRequest request, ReadAnswer later) {
-        HybridTimestamp round = later.versioned().maxTimestamp();
-        return shared.rounds().mintDot(request.key(), request.deadlineNanos()).map(dot -> {
-            Versioned state =
-                    Proposal.of(request, dot).replacedAt(round, ports.clock().wallMillis());
-            return new WriteAnswer(request.key(), state, round, later.quorumResult());
-        });
-    }
-
-    private static HybridTimestamp seen(WriteRequest request) {
-        return request.context() == null
-                ? HybridTimestamp.ZERO
-                : request.context().timestamp();
-    }
-
-    @Override
-    public Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
-        request.waits().waitFor(Waits.Cause.KEY);
-        Future<WriteAnswer> finished = request.options().says(RequestFields.ID)
-                ? inBatch(request, sent)
-                : inTurn(
-                        request.key(),
-                        request.deadlineNanos(),
-                        own -> write(request, Proposal.ofSent(request, sent), sent.timestamp(), own, decided -> {}));
-        return shared.voters()
-                .explaining(request.key(), finished)
-                .recover(failure -> Future.failedFuture(
-                        ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
-                                ? failure
-                                : new KvorumException(
-                                        FailureCode.OUTCOME_UNKNOWN, String.valueOf(failure.getMessage()))));
-    }
-
-    private Future<WriteAnswer> write(
-            WriteRequest request,
-            Proposal proposal,
-            HybridTimestamp above,
-            Versioned own,
-            Consumer<ReadAnswer> whenDecided) {
-        return turns.run(
-                        new BorrowedTurns.Write(
-                                request.key(), proposal, request.w(), deadlineOf(request), above, request.forwarded()),
-                        own)
-                .compose(decided -> {
-                    if (proposal.isOutdatedIn(decided.versioned())) {
-                        return propose(request, decided.versioned(), whenDecided);
-                    }
-                    whenDecided.accept(decided);
-                    return Future.succeededFuture(answer(request, proposal, decided));
-                });
-    }
-
-    /** @throws KvorumException when the key stays as it was */
-    private WriteAnswer answer(WriteRequest request, Proposal proposal, ReadAnswer decided) {
-        Versioned state = decided.versioned();
-        if (!proposal.standsIn(state)) {
-            throw Effects.refusal(request, decided, ports.clock().wallMillis());
-        }
-        return new WriteAnswer(request.key(), proposal.shown(state), state.maxTimestamp(), decided.quorumResult());
-    }
-
-    /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
-    private long deadlineOf(WriteRequest request) {
-        long wayBack = request.forwarded() ? ports.millisUntil(request.deadlineNanos()) / WAY_BACK_SHARE : 0;
-        return request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(wayBack);
-    }
-
-    @Override
-    public Future<ReadAnswer> read(String key, long deadlineNanos) {
-        Future<ReadAnswer> answer =
-                linearizableReads.read(key, deadlineNanos, () -> readOnce(key, PaxosRound::look, deadlineNanos));
-        return shared.voters().explaining(key, answer);
-    }
-
-    @Override
-    public Future<ReadAnswer> readReserved(String key, long deadlineNanos) {
-        if (reservedReads.isBusy(key) && crowded.add(key)) {
-            ports.scheduler().after(BorrowedTurns.BUSY_MILLIS, () -> crowded.remove(key));
-        }
-        Future<ReadAnswer> answer =
-                reservedReads.read(key, deadlineNanos, () -> readOnce(key, PaxosRound::lookAndRepair, deadlineNanos));
-        return shared.voters().explaining(key, answer);
-    }
-
-    @Override
-    public boolean isBeingReadAsReserved(String key) {
-        return reservedReads.isBusy(key) || crowded.contains(key);
+    /** A proposer that changes nothing. */
+    static Proposer ofRead(String key, long deadlineNanos, ProposerContext context) {
+        return new Proposer(key, new Change.Identity(), QuorumLevel.QUORUM, deadlineNanos, context);
     }
 
     /**
-     * Replicas mostly differ because a write is under way. A round from here would cross that write, so the read
-     * then queues behind it.
+     * A proposer of a change.
+     *
+     * @param w the replicas that must hold a change, if that is more than a majority; null for the layout's W
      */
-    private Future<ReadAnswer> readOnce(String key, Function<PaxosRound, Future<ReadAnswer>> look, long deadlineNanos) {
-        String home = home(key);
-        return withMemory(
-                        key,
-                        deadlineNanos,
-                        own -> isInRound(own)
-                                ? Future.<ReadAnswer>succeededFuture()
-                                : look.apply(reading(key, deadlineNanos)))
-                .compose(settled -> {
-                    if (settled != null) {
-                        return Future.succeededFuture(settled);
-                    }
-                    if (home.equals(settings.self())) {
-                        return readHere(key, deadlineNanos);
-                    }
-                    long halfTime = ports.nanosIn(ports.millisUntil(deadlineNanos) / 2);
-                    return suspicion
-                            .unlessSilent(home, shared.rounds().forwardRead(home, key, halfTime))
-                            .transform((told, failure) -> {
-                                if (failure != null) {
-                                    return readHere(key, deadlineNanos);
-                                }
-                                return told.map(Future::succeededFuture)
-                                        .orElseGet(() -> readOnce(key, look, deadlineNanos));
-                            });
-                });
+    Proposer(String key, Change change, QuorumLevel w, long deadlineNanos, ProposerContext context) {
+        this.key = key;
+        this.change = change;
+        ToIntFunction<QuorumSpec> asked = Layout.required(w, QuorumSpec::w);
+        this.w = spec -> Math.max(asked.applyAsInt(spec), spec.majority());
+        this.context = context;
+        this.acceptors = new AcceptorCalls(key, change, this.w, deadlineNanos, context);
     }
 
-    /** Whether this node has promised a round that has not written yet. A look would only find that out again. */
-    private static boolean isInRound(Versioned own) {
-        return own.promised().compareTo(own.maxTimestamp()) > 0;
+    /** Reads a majority without a round. With {@code repairs}, replicas that turn out to be stale get a read repair. */
+    Future<Learned> read(boolean repairs) {
+        return acceptors.start(HybridTimestamp.ZERO, () -> {
+            if (repairs) {
+                acceptors.observeVotes(
+                        new PaxosReadRepair(key, acceptors.electorate().nodes(), context)::heard);
+            }
+            read(votes -> learn(votes.merged(), votes, isChosen(votes)));
+        });
     }
 
-    /** Reads linearizably for another node, which found the replicas unsettled. */
-    public Future<ReadAnswer> readForwarded(String key, long deadlineNanos) {
-        requirePossible();
-        return readHere(key, deadlineNanos);
-    }
-
-    /** Reads linearizably, in turn with the writes that this node coordinates. */
-    private Future<ReadAnswer> readHere(String key, long deadlineNanos) {
-        Supplier<Future<ReadAnswer>> inOwnTurn = () -> withMemory(
-                key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, true));
-        if (!shared.queues().isBusy(key)) {
-            return shared.queues().read(key, deadlineNanos, inOwnTurn);
+    /**
+     * Yields the chosen state, with or without the change.
+     *
+     * @param above a timestamp that the first ballot must exceed
+     * @param localState this node's state of the key, from which the proposer guesses the cheapest way to begin
+     */
+    Future<ReadAnswer> propose(HybridTimestamp above, Versioned localState) {
+        Runnable first;
+        if (!change.changes(localState.last())) {
+            first = this::readBeforePrepare;
+        } else {
+            first = ReservedKeys.holdsPlainWrite(localState) ? this::prepare : this::combineOrPrepare;
         }
-        return withMemory(key, deadlineNanos, own -> reading(key, deadlineNanos).peek())
-                .compose(seen -> shared.queues().read(key, deadlineNanos, seen, inOwnTurn));
+        return acceptors.start(above, first).map(Learned::state);
     }
 
-    /** Has a round write what stands, even if a majority agrees: the others may have promised more. */
-    public Future<ReadAnswer> rewrite(String key) {
-        long deadlineNanos = ports.nanosIn(2 * settings.peerTimeoutMillis());
-        return inTurn(key, deadlineNanos, own -> reading(key, deadlineNanos).run(HybridTimestamp.ZERO, false));
+    /** Runs a round even if a majority agrees on the state, because the other acceptors may have promised more. */
+    Future<ReadAnswer> rewrite() {
+        return acceptors.start(HybridTimestamp.ZERO, this::prepare).map(Learned::state);
     }
 
-    private PaxosRound reading(String key, long deadlineNanos) {
-        return new PaxosRound(key, Proposal.unchanged(), QuorumLevel.QUORUM, deadlineNanos, shared);
-    }
-
-    private <T> Future<T> inTurn(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return shared.queues().inTurn(key, deadlineNanos, decided -> withMemory(key, deadlineNanos, work));
-    }
-
-    /** Every vote brings a record, so large ones wait as plain reads do. The work is given this node's own state, as a guess. */
-    private <T> Future<T> withMemory(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
-        return ports.replicas()
-                .look(key, Record.SMALL_BYTES, false, deadlineNanos)
-                .otherwise(Replicas.Look.UNKNOWN)
-                .compose(look -> {
-                    Versioned own = look.record() == null
-                            ? Versioned.empty()
-                            : look.record().versioned();
-                    shared.time().observe(own.latest());
-                    return look.heldBack() == 0
-                            ? work.apply(own)
-                            : memory(look.heldBack(), deadlineNanos)
-                                    .compose(taken -> Coordinator.guarded(() -> work.apply(own))
-                                            .onComplete(ended -> largeReads.leave(taken)));
-                });
-    }
-
-    private Future<Long> memory(long lineBytes, long deadlineNanos) {
-        LargeReads.Turn turn = largeReads.enter(lineBytes);
-        Promise<Long> taken = Promise.promise();
-        Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
-            largeReads.forget(turn);
-            taken.fail(LargeReads.tooLate(lineBytes));
+    private void read(Consumer<VoteTally> then) {
+        PaxosMessage read = new PaxosMessage.Read(acceptors.voterList(), key);
+        acceptors.broadcast(read, QuorumSpec::majority, () -> read(then), votes -> {
+            context.ballots().observe(votes.merged().latest());
+            then.accept(votes);
         });
-        turn.come().onSuccess(bytes -> {
-            alarm.cancel();
-            ports.scheduler().soon(() -> taken.complete(bytes));
+    }
+
+    /** A request that leaves a chosen state as it is needs no round. */
+    private void readBeforePrepare() {
+        read(votes -> {
+            if (isChosen(votes) && !change.changes(votes.merged().last())) {
+                learn(votes.merged(), votes, true);
+            } else {
+                acceptors.attempt(this::prepare);
+            }
         });
-        return taken.future();
+    }
+
+    /** Phase 1: a majority promises a new ballot, and returns what it has accepted. */
+    private void prepare() {
+        Prepare prepare = new Prepare(acceptors.voterList(), key, acceptors.nextBallot());
+        acceptors.broadcast(
+                prepare,
+                QuorumSpec::majority,
+                this::prepare,
+                promises -> accept(applyChange(promises, prepare.ballot())));
+    }
+
+    /** Phase 2: the state is chosen once a majority has accepted it. A client's write also waits for W replicas. */
+    private void accept(Versioned proposed) {
+        Accept accept = new Accept(acceptors.voterList(), Record.of(key, proposed));
+        ToIntFunction<QuorumSpec> required = change.standsIn(proposed) ? w : QuorumSpec::majority;
+        acceptors.broadcast(accept, required, this::prepare, votes -> chosen(proposed, votes));
+    }
+
+    private void combineOrPrepare() {
+        if (acceptors.isFirstRound()
+                && !change.mayBeWritten()
+                && context.combining().suits(key, change, acceptors.electorate())) {
+            new CombinedRound(this, acceptors, key, change, context).start(this::prepare);
+        } else {
+            prepare();
+        }
+    }
+
+    /** The state to propose, given the promises for a ballot. */
+    Versioned applyChange(VoteTally promises, HybridTimestamp ballot) {
+        Versioned found = promises.merged();
+        Versioned next = change.next(found, ballot, promises.nowMillis(), promises.promiseFloorMillis());
+        if (!change.hasReceipts() && context.members().levels().isReached(Level.RETRYABLE_WRITES)) {
+            long oldestMillis =
+                    promises.nowMillis() - context.settings().retention().longestRequestMillis();
+            next = Receipts.of(found, promises.promiseFloorMillis()).attachTo(next, oldestMillis);
+        }
+        // From this level on, reserved keys are purged early, so a round notes whether its key had plain writes.
+        return context.members().levels().isReached(Level.PROMISE_FLOOR)
+                ? ReservedKeys.withPlainUntil(next, change.plainUntilMillis(found))
+                : next;
+    }
+
+    /** Ends the request, because enough acceptors have accepted the state. */
+    void chosen(Versioned state, VoteTally accepted) {
+        context.ports().listener().roundEnded(true);
+        learn(state, accepted, true);
+    }
+
+    /**
+     * Whether a read has found a chosen state. A record without a promise must also be on W replicas, or a new replica
+     * may never receive it, and a majority proves that only if W is no larger.
+     */
+    private boolean isChosen(VoteTally votes) {
+        Versioned held = votes.merged();
+        Layout layout = acceptors.electorate().layout();
+        boolean isOnW = isWMetByMajority(layout) && (!layout.isMoving() || isWMetByMajority(layout.next()));
+        return votes.isSettled() && (held.isReserved() || held.isEmpty() || isOnW);
+    }
+
+    private static boolean isWMetByMajority(Layout layout) {
+        return layout.spec().w() <= layout.spec().majority();
+    }
+
+    private void learn(Versioned state, VoteTally votes, boolean isChosen) {
+        VoteGate.Electorate electorate = acceptors.electorate();
+        QuorumResult quorum = new QuorumResult(
+                electorate.layout().spec().n(),
+                votes.required(),
+                electorate.nodes().size(),
+                votes.agreed(),
+                true);
+        acceptors.complete(new Learned(new ReadAnswer(key, state, quorum), isChosen));
     }
 }

@@ -40,7 +40,7 @@ final class ReceiptAnswers {
 
     private ReceiptAnswers() {}
 
-    /** Equal for all attempts of a write, whatever their quorums, deadlines and transports. */
+    /** A checksum that is equal for all attempts of a write, whatever their quorums, deadlines and transports. */
     static int checksum(WriteRequest request) {
         Value value = request.value();
         int checksum = value == null
@@ -57,27 +57,27 @@ final class ReceiptAnswers {
         return request.value() == null && WriteRequest.returnsValue(request.options());
     }
 
-    /** @param shown what the write has written; of a take, what it has taken */
-    static Receipt applied(WriteRequest request, Sibling shown, HybridTimestamp round) {
+    /** The receipt of a successful write. It shows what was written, or what a take has taken. */
+    static Receipt applied(WriteRequest request, Sibling shown, HybridTimestamp ballot) {
         return new Receipt(
                 checksum(request),
                 true,
-                round,
+                ballot,
                 shown.dot(),
                 shown.expiresMillis(),
                 showsStoredValue(request) ? shown.value() : null);
     }
 
-    /** @param found the key's value; null if it has none */
-    static Receipt refused(WriteRequest request, Sibling found, HybridTimestamp round) {
+    /** The receipt of a write that was refused for the value found, which is null if the key has none. */
+    static Receipt refused(WriteRequest request, Sibling found, HybridTimestamp ballot) {
         if (found == null) {
-            return new Receipt(checksum(request), false, round, null, Expiry.NEVER_MILLIS, null);
+            return new Receipt(checksum(request), false, ballot, null, Expiry.NEVER_MILLIS, null);
         }
         boolean showsNumber = request.isAdd() && found.value().bytes().length <= Addition.LONGEST_NUMBER;
         return new Receipt(
                 checksum(request),
                 false,
-                round,
+                ballot,
                 found.dot(),
                 found.expiresMillis(),
                 showsNumber ? found.value() : null);
@@ -92,12 +92,12 @@ final class ReceiptAnswers {
     }
 
     /**
-     * The answer, once a majority holds the receipt.
+     * The response, once a majority holds the receipt.
      *
      * @throws KvorumException when the write was refused
      */
-    static WriteAnswer answer(WriteRequest request, Receipt receipt, ReadAnswer decided, long nowMillis) {
-        Sibling current = decided.versioned().last();
+    static WriteAnswer answer(WriteRequest request, Receipt receipt, ReadAnswer chosen, long nowMillis) {
+        Sibling current = chosen.versioned().last();
         Sibling shown = receipt.dot() == null
                 ? new Sibling(current.dot(), receipt.timestamp(), null)
                 : new Sibling(
@@ -105,11 +105,11 @@ final class ReceiptAnswers {
                         receipt.timestamp(),
                         value(request, receipt, current),
                         Expiry.at(receipt.expiresMillis()).beside(Attributes.NONE, nowMillis));
-        Versioned state = decided.versioned().afterRound(receipt.timestamp(), shown);
+        Versioned state = chosen.versioned().afterRound(receipt.timestamp(), shown);
         if (!receipt.applied()) {
-            throw Effects.refusal(request, new ReadAnswer(request.key(), state, decided.quorumResult()), nowMillis);
+            throw Effects.refusal(request, new ReadAnswer(request.key(), state, chosen.quorumResult()), nowMillis);
         }
-        return new WriteAnswer(request.key(), state, receipt.timestamp(), decided.quorumResult());
+        return new WriteAnswer(request.key(), state, receipt.timestamp(), chosen.quorumResult());
     }
 
     private static Value value(WriteRequest request, Receipt receipt, Sibling current) {

@@ -2,13 +2,13 @@ package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Acceptor;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.version.Acceptor;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Writes with ids that share their rounds. Each round judges them anew, in their order:
+ * The change that a batch of writes with ids makes. Each round judges them anew, in their order:
  *
  * <ol>
  *   <li>A write with a receipt is answered from that.
@@ -42,7 +42,7 @@ final class ReceiptBatch implements Change {
     private final List<Entry> entries;
     private final long keepMillis;
     private final Supplier<Future<List<Dot>>> minter;
-    /** One for each write; null once a round has used them, because the next one may make other values. */
+    /** One dot for each write; null once a round has used them, because the next one may make other values. */
     private List<Dot> dots;
 
     private static final class Entry {
@@ -52,7 +52,7 @@ final class ReceiptBatch implements Change {
         private final long client;
         /** The receipts that rounds of this batch have made, with values of any size. */
         private final List<Receipt> made = new ArrayList<>(1);
-        /** By the latest round; null if that has a {@link #failure} instead, or there was no round. */
+        /** The receipt from the latest round; null if that round gave a {@link #failure} instead, or there was no round. */
         private Receipt receipt;
 
         /** The last write of each state that a round of this batch has proposed with this write applied. */
@@ -91,14 +91,14 @@ final class ReceiptBatch implements Change {
         }
     }
 
-    /** @param keepMillis how long receipts are kept */
+    /** Receipts are kept for {@code keepMillis}. The minter yields a fresh dot for each write. */
     ReceiptBatch(List<PendingWrite> writes, long keepMillis, Supplier<Future<List<Dot>>> minter) {
         this.entries = writes.stream().map(Entry::new).toList();
         this.keepMillis = keepMillis;
         this.minter = minter;
     }
 
-    /** What the rounds must exceed. A record that has lost its receipts then shows by its timestamp which writes it may have had. */
+    /** The timestamp that the ballots must exceed. A record that has lost its receipts then shows by its timestamp which writes it may have had. */
     HybridTimestamp notBefore() {
         HybridTimestamp latest = HybridTimestamp.ZERO;
         for (Entry entry : entries) {
@@ -136,7 +136,7 @@ final class ReceiptBatch implements Change {
     }
 
     @Override
-    public Versioned next(Versioned found, HybridTimestamp round, long nowMillis, long floorMillis) {
+    public Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis) {
         Receipts receipts = Receipts.of(found, floorMillis);
         Sibling last = found.shownAt(nowMillis).last();
         for (int i = 0; i < entries.size(); i++) {
@@ -146,7 +146,7 @@ final class ReceiptBatch implements Change {
             }
             if (entry.write.isOpen()) {
                 entry.isInDoubt = entry.mayHaveStood(found, floorMillis);
-                last = judge(entry, receipts, last, dots.get(i), round, nowMillis);
+                last = judge(entry, receipts, last, dots.get(i), ballot, nowMillis);
                 entry.mayBeWritten |= entry.isApplied();
                 if (entry.attempt.done() != null) {
                     receipts.acknowledge(entry.client, entry.attempt.done());
@@ -154,7 +154,7 @@ final class ReceiptBatch implements Change {
             }
         }
         dots = null;
-        Versioned next = found.afterRound(round, last == null ? new Sibling(Dot.NONE, round, null) : last);
+        Versioned next = Change.keeping(found, last, ballot);
         for (Entry entry : entries) {
             if (entry.isApplied()) {
                 entry.proposed.add(next.last());
@@ -163,9 +163,9 @@ final class ReceiptBatch implements Change {
         return receipts.attachTo(next, nowMillis - keepMillis);
     }
 
-    /** Yields the key's last write afterwards. */
+    /** Applies, refuses or replays one write, and returns the key's last write afterwards. */
     private Sibling judge(
-            Entry entry, Receipts receipts, Sibling last, Dot dot, HybridTimestamp round, long nowMillis) {
+            Entry entry, Receipts receipts, Sibling last, Dot dot, HybridTimestamp ballot, long nowMillis) {
         WriteRequest request = entry.request;
         Sibling sent = entry.write.sent();
         Sibling value = last == null || last.isOver(nowMillis) ? null : Effects.valueOf(last);
@@ -175,17 +175,17 @@ final class ReceiptBatch implements Change {
         if (known != null) {
             replay(entry, known);
         } else if (sent != null && last != null && last.dot().equals(sent.dot())) {
-            keep(entry, receipts, ReceiptAnswers.applied(request, sent, round));
+            keep(entry, receipts, ReceiptAnswers.applied(request, sent, ballot));
         } else if (isTooOld(entry, receipts, nowMillis)) {
             entry.failure = tooOld(entry, nowMillis);
         } else if (Effects.applies(request, value)) {
-            Sibling written = sent != null ? sent : Effects.written(request, value, dot, round, nowMillis);
-            keep(entry, receipts, ReceiptAnswers.applied(request, request.isTake() ? value : written, round));
+            Sibling written = sent != null ? sent : Effects.written(request, value, dot, ballot, nowMillis);
+            keep(entry, receipts, ReceiptAnswers.applied(request, request.isTake() ? value : written, ballot));
             return written;
         } else if (entry.attempt.first()) {
-            entry.receipt = ReceiptAnswers.refused(request, value, round);
+            entry.receipt = ReceiptAnswers.refused(request, value, ballot);
         } else {
-            keep(entry, receipts, ReceiptAnswers.refused(request, value, round));
+            keep(entry, receipts, ReceiptAnswers.refused(request, value, ballot));
         }
         return last;
     }
@@ -250,10 +250,9 @@ final class ReceiptBatch implements Change {
         return true;
     }
 
-    /** A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it. */
     @Override
     public boolean isRepeatable() {
-        return !anyOpen(entry -> entry.request.forwarded());
+        return !anyOpen(entry -> !entry.write.isRepeatable());
     }
 
     @Override
@@ -288,21 +287,21 @@ final class ReceiptBatch implements Change {
         return anyOpen(Entry::isApplied);
     }
 
-    /** Answers all writes, once a majority holds what the latest round wrote, or a look has found a state that none of them changes. */
-    void answer(ReadAnswer decided, long nowMillis) {
+    /** Answers all writes, once a majority holds what the latest round wrote, or a read has found a state that none of them changes. */
+    void answer(ReadAnswer chosen, long nowMillis) {
         for (Entry entry : entries) {
             if (entry.write.isOpen()) {
-                entry.write.answer().handle(Coordinator.guarded(() -> answer(entry, decided, nowMillis)));
+                entry.write.answer().handle(Coordinator.guarded(() -> answer(entry, chosen, nowMillis)));
             }
         }
     }
 
-    private static Future<WriteAnswer> answer(Entry entry, ReadAnswer decided, long nowMillis) {
+    private static Future<WriteAnswer> answer(Entry entry, ReadAnswer chosen, long nowMillis) {
         if (entry.receipt != null) {
-            return Future.succeededFuture(ReceiptAnswers.answer(entry.request, entry.receipt, decided, nowMillis));
+            return Future.succeededFuture(ReceiptAnswers.answer(entry.request, entry.receipt, chosen, nowMillis));
         }
         return Future.failedFuture(
-                entry.failure != null ? entry.failure : Effects.refusal(entry.request, decided, nowMillis));
+                entry.failure != null ? entry.failure : Effects.refusal(entry.request, chosen, nowMillis));
     }
 
     /** Ends one write at its own deadline, while the others go on. */

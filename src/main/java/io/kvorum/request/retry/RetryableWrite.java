@@ -224,8 +224,13 @@ public final class RetryableWrite {
         if (code.retryable()) {
             return Next.RETRY;
         }
-        hasVerdict = !plain && VERDICTS.contains(code);
-        return doubtful == 0 || VERDICTS.contains(code) ? Next.FAIL : Next.UNKNOWN;
+        hasVerdict = !plain && isVerdict(code);
+        return doubtful == 0 || isVerdict(code) ? Next.FAIL : Next.UNKNOWN;
+    }
+
+    /** Whether a repeat that fails with this code has decided the write, so that no earlier attempt can still apply. */
+    public static boolean isVerdict(FailureCode code) {
+        return VERDICTS.contains(code);
     }
 
     /** The attempt may have been slow, or the estimate of the time wrong by any amount, so the growth has a bound. */

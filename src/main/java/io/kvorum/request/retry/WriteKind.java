@@ -11,8 +11,9 @@ import java.util.Objects;
  * @param w the write quorum as the caller named it; null for the default
  */
 public record WriteKind(boolean plain, boolean overwrites, String w) {
-    public static WriteKind of(WriteRequest request) {
-        boolean plain = !request.needsPaxos();
+    /** The kind of a write. One without a condition also needs Paxos if its key is known to be reserved. */
+    public static WriteKind of(WriteRequest request, boolean needsPaxos) {
+        boolean plain = !needsPaxos;
         return new WriteKind(plain, plain && !request.dependsOnValue(), Objects.toString(request.w(), null));
     }
 

@@ -1,11 +1,11 @@
 package io.kvorum.storage.engine;
 
+import io.kvorum.paxos.Acceptor;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.Batch;
 import io.kvorum.storage.wal.Wal;
-import io.kvorum.version.Acceptor;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.ContextToken;

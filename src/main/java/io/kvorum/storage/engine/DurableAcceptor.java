@@ -1,14 +1,15 @@
 package io.kvorum.storage.engine;
 
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.Acceptor;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Prepare;
+import io.kvorum.paxos.PaxosMessage.Proposal;
+import io.kvorum.paxos.Vote;
 import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.table.Store;
-import io.kvorum.version.Acceptor;
-import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -41,41 +42,38 @@ public final class DurableAcceptor {
      * @param wallMillis the time on this node's clock
      * @throws io.kvorum.failure.KvorumException as {@link Appender#merge} does; nothing was appended then
      */
-    public PendingVote vote(Step step, long wallMillis) {
+    public PendingVote vote(PaxosMessage message, long wallMillis) {
         state.requireOpen();
-        return capacity.explainingRefusal(() -> decide(step, wallMillis));
+        return capacity.explainingRefusal(() -> decide(message, wallMillis));
     }
 
-    private PendingVote decide(Step step, long wallMillis) {
-        if (step.isRead()) {
-            return new PendingVote(Vote.yes(store.get(step.key()), wallMillis), 0);
+    private PendingVote decide(PaxosMessage message, long wallMillis) {
+        if (message instanceof PaxosMessage.Read) {
+            return new PendingVote(new Vote.State(Optional.ofNullable(store.get(message.key())), wallMillis), 0);
         }
-        Record held = appender.newest(step.key());
-        Versioned before = held == null ? Versioned.empty() : held.versioned();
-        Versioned written = step.record() == null ? null : step.record().versioned();
-        if (!(written == null ? Acceptor.mayPromise(before, step.promise()) : Acceptor.mayAccept(before, written))) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
+        Record held = appender.newest(message.key());
+        Acceptor acceptor = new Acceptor(Optional.ofNullable(held), promiseFloor.millis(), wallMillis);
+        Acceptor.Decision decision = message instanceof Proposal proposal
+                ? acceptor.onAccept(proposal)
+                : acceptor.onPrepare((Prepare) message);
+        if (decision.vote() instanceof Vote.Rejected) {
+            return new PendingVote(decision.vote(), 0);
         }
-        if (step.isCombined() && !Acceptor.mayCombine(before, written, step.base(), wallMillis)) {
-            return new PendingVote(Vote.overtakenBy(before.latest()), 0);
-        }
-        long floor = promiseFloor.millis();
-        if (Acceptor.isBelowFloor(written == null ? step.promise() : written.promised(), floor)) {
-            return new PendingVote(Vote.overtakenBy(HybridTimestamp.ofMillis(floor + 1)), 0);
-        }
-        Versioned after =
-                written == null ? before.promising(step.promise()) : before.merge(written, ConflictPolicy.LWW);
-        Record record = after.equals(written) ? step.record() : Record.of(step.key(), after);
+        Versioned before = acceptor.state();
+        Versioned after = decision.state();
+        // The proposed record is already encoded.
+        Record record = message instanceof Proposal proposal
+                        && after.equals(proposal.record().versioned())
+                ? proposal.record()
+                : Record.of(message.key(), after);
         limits.requireKnownForm(record);
         // A ballot must be able to exceed the floor, even if the floor dates from a time when all clocks were wrong.
-        if (after.promised().millis() > floor + 1) {
+        if (after.promised().millis() > acceptor.floorMillis() + 1) {
             limits.requireNoSkewOfMember("The Paxos round's timestamp", after.promised(), before);
         }
         capacity.requireDiskSpace(() -> RecordLimits.addsValueInRound(before, after));
         minter.renewIfForgotten(after.context());
-        long sequence = appender.append(record, held).sequence();
-        return new PendingVote(
-                written == null ? Vote.promised(held, wallMillis, floor) : Vote.yes(null, wallMillis), sequence);
+        return new PendingVote(decision.vote(), appender.append(record, held).sequence());
     }
 
     /** See {@link PromiseFloor#raise}. */

@@ -1,6 +1,6 @@
 package io.kvorum.storage.engine;
 
-import io.kvorum.quorum.Vote;
+import io.kvorum.paxos.Vote;
 
 /**
  * An acceptor's vote, which must not be sent before the state behind it is durable.

@@ -41,31 +41,6 @@ class KeyQueuesTest {
     }
 
     @Test
-    void other_nodes_take_turns_with_a_long_queue_of_this_one() {
-        queues.inTurn("key", time.nanosIn(1_000), decided -> first.future());
-        List.of("own 1", "own 2", "own 3").forEach(name -> ask("key", name, 1_000));
-        borrowTwice("b");
-        borrowTwice("c");
-
-        first.complete();
-        time.runDue();
-
-        assertThat(begun).containsExactly("b", "c", "own 1", "b", "c", "own 2", "own 3");
-    }
-
-    /** The node asks again before its first turn has ended, which is as soon as it could. */
-    private void borrowTwice(String node) {
-        queues.lend("key", time.nanosIn(1_000)).onSuccess(lent -> {
-            begun.add(node);
-            queues.lend("key", time.nanosIn(1_000)).onSuccess(again -> {
-                begun.add(node);
-                queues.takeBack("key");
-            });
-            queues.takeBack("key");
-        });
-    }
-
-    @Test
     void a_request_whose_time_is_nearly_over_is_refused_and_never_begins() {
         queues.inTurn("key", time.nanosIn(1_000), decided -> first.future());
         Future<Boolean> hurried = ask("key", "hurried", 100);

@@ -17,6 +17,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,7 +97,7 @@ class SharedRoundsTest {
     private Future<String> readAfterSeeing(long roundMillis) {
         HybridTimestamp round = HybridTimestamp.ofMillis(roundMillis);
         Versioned seen = Versioned.empty().afterRound(round, new Sibling(new Dot("a", 1), round, Value.text("seen")));
-        return queues.read(KEY, time.nanosIn(1_000), seen, () -> round("own round"))
+        return queues.read(KEY, time.nanosIn(1_000), Optional.ofNullable(seen), () -> round("own round"))
                 .map(SharedRoundsTest::text);
     }
 

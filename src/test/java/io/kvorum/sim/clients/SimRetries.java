@@ -81,7 +81,7 @@ final class SimRetries {
         Call(WriteRequest request, BiConsumer<SimNode, Future<WriteAnswer>> answered) {
             this.request = request;
             this.answered = answered;
-            this.write = ids.begin(request.key(), WriteKind.of(request));
+            this.write = ids.begin(request.key(), WriteKind.of(request, request.needsPaxos()));
         }
 
         void sendWhenDue(SimNode node) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.VotingStatus;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.quorum.Step;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimBuild;
@@ -91,9 +93,9 @@ class MemberSchedulesTest {
         // A round gets the promises of 1 and 3, and writes at 1 alone. So 2 holds the plain write without a promise.
         script.pass(100);
         HybridTimestamp round = script.now();
-        assertThat(script.takes(1, Step.prepare(script.list(1), key, round))).isTrue();
-        assertThat(script.takes(3, Step.prepare(script.list(1), key, round))).isTrue();
-        assertThat(script.takes(1, Step.accept(script.list(1), written(key, "round", round))))
+        assertThat(script.takes(1, new Prepare(script.list(1), key, round))).isTrue();
+        assertThat(script.takes(3, new Prepare(script.list(1), key, round))).isTrue();
+        assertThat(script.takes(1, new Accept(script.list(1), written(key, "round", round))))
                 .isTrue();
 
         script.drop(".* replicate|4>[12] transfer|4>1 reserved");
@@ -113,7 +115,7 @@ class MemberSchedulesTest {
         assertThat(script.put(1, KEY, "plain", RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ONE)))
                 .isEqualTo("written");
         script.pass(100);
-        assertThat(script.takes(1, Step.prepare(script.list(1), KEY, script.now())))
+        assertThat(script.takes(1, new Prepare(script.list(1), KEY, script.now())))
                 .isTrue();
 
         script.leave(2, 1);
@@ -339,12 +341,12 @@ class MemberSchedulesTest {
         script = MemberScript.of(3);
         String former = script.list(1);
         HybridTimestamp first = script.now();
-        Step write = Step.accept(former, written(KEY, "first", first));
-        assertThat(script.takes(1, Step.prepare(former, KEY, first))).isTrue();
-        assertThat(script.takes(3, Step.prepare(former, KEY, first))).isTrue();
+        PaxosMessage write = new Accept(former, written(KEY, "first", first));
+        assertThat(script.takes(1, new Prepare(former, KEY, first))).isTrue();
+        assertThat(script.takes(3, new Prepare(former, KEY, first))).isTrue();
         assertThat(script.takes(3, write)).isTrue();
         HybridTimestamp second = script.now();
-        assertThat(script.takes(2, Step.prepare(former, KEY, second))).isTrue();
+        assertThat(script.takes(2, new Prepare(former, KEY, second))).isTrue();
 
         exchange(3, 4, "4>1 reserved|4>. transfer|.* (replicate|fetch)");
         script.awaitList(1, 2, 4);
@@ -354,7 +356,7 @@ class MemberSchedulesTest {
         assertThat(script.votes(4)).as("before the read gate opens").isFalse();
         assertThat(script.votes(1)).isTrue();
         assertThat(script.takes(1, write)).isFalse();
-        assertThat(script.takes(1, Step.prepare(former, KEY, script.now()))).isFalse();
+        assertThat(script.takes(1, new Prepare(former, KEY, script.now()))).isFalse();
 
         script.drop("");
         script.awaitVoters(1, 2, 4);
@@ -368,7 +370,7 @@ class MemberSchedulesTest {
         script = MemberScript.of(3);
         script.drop(".>2 (replicate|fetch)");
         assertThat(script.put(1, KEY, "first")).isEqualTo("written");
-        assertThat(script.takes(2, Step.prepare(script.list(2), KEY, script.now())))
+        assertThat(script.takes(2, new Prepare(script.list(2), KEY, script.now())))
                 .isTrue();
         exchange(3, 4, ".* (replicate|fetch)");
         script.awaitVoters(1, 2, 4);

@@ -9,10 +9,10 @@ import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.request.ETags;
@@ -214,13 +214,13 @@ public final class MemberScript {
     }
 
     /** Brings one step of a round to one replica; yields whether it says yes. */
-    boolean takes(int at, Step step) {
+    boolean takes(int at, PaxosMessage step) {
         Vote vote = must(at, new CoordinatorMessages.CastVotes(List.of(step))).get(0);
-        return vote.failure() == null && vote.later() == null;
+        return vote instanceof Vote.Granted;
     }
 
     public boolean votes(int at) {
-        return takes(at, Step.read(list(at), KEY));
+        return takes(at, new PaxosMessage.Read(list(at), KEY));
     }
 
     /** The id of the node's voter list. */

@@ -6,8 +6,6 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Told.Outcome;
-import io.kvorum.quorum.QuorumLevel;
-import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
@@ -15,6 +13,8 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.paxos.Script.Calls;
 import io.kvorum.sim.paxos.Script.Hold;
 import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.WriteId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -101,13 +101,14 @@ class FrozenNodeSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void adds_go_on_when_the_replica_that_has_the_turn_freezes(int frozen) {
+    void adds_go_on_when_a_replica_freezes_between_the_phases_of_its_round(int frozen) {
         List<SimNode> others = new ArrayList<>(List.of(a, b, c));
-        SimNode holder = others.remove(frozen);
+        SimNode proposer = others.remove(frozen);
         begin(a, Asked.create("10")).answer();
-        script.hold(Calls.WRITES, holder, others.get(0), others.get(1));
-        begin(holder, Asked.add(100));
-        holder.pause();
+        script.pass(SOON_MILLIS);
+        script.hold(Calls.WRITES, proposer, others.get(0), others.get(1));
+        begin(proposer, Asked.add(100));
+        proposer.pause();
 
         List<Told> told = answersWithin250Millis(
                 others.stream().map(node -> begin(node, Asked.add(1))).toList());
@@ -116,74 +117,55 @@ class FrozenNodeSchedulesTest {
     }
 
     @Test
-    void slow_round_in_a_borrowed_turn_is_not_crossed() {
+    void replica_runs_the_write_of_an_idle_key_and_forwards_that_of_a_busy_one() {
         begin(a, Asked.create("10")).answer();
+        Hold ownRounds = script.hold(Calls.VOTES, b, a, c);
+
+        assertThat(begin(b, Asked.add(1)).answer().value()).isEqualTo("11");
+        assertThat(ownRounds.isEmpty()).isTrue();
+
+        script.pass(SOON_MILLIS);
+        Pending ofIdleKey = begin(b, Asked.add(1));
+        assertThat(ownRounds.isEmpty()).isFalse();
+        ownRounds.release();
+        assertThat(ofIdleKey.answer().value()).isEqualTo("12");
+    }
+
+    @Test
+    void add_that_another_round_completes_and_overwrites_learns_its_sum_from_the_receipt() {
         Hold writes = script.hold(Calls.WRITES, b, a, c);
         Pending slow = begin(b, Asked.add(1));
-        Pending atHome = begin(a, Asked.add(2));
-        Pending atThird = begin(c, Asked.add(4));
+        script.hold(Calls.VOTES, a, c);
+        assertThat(begin(a, Asked.add(2)).answer().value()).isEqualTo("3");
 
-        script.pass(250);
-        assertThat(List.of(slow, atHome, atThird)).noneMatch(Pending::isAnswered);
         writes.release();
 
-        assertThat(List.of(slow, atThird, atHome))
-                .extracting(add -> add.answer().value())
-                .containsExactly("11", "15", "17");
+        assertThat(slow.answer().value()).isEqualTo("1");
+        assertThat(script.readWithout(c).value()).isEqualTo("3");
     }
 
     @Test
-    void next_home_lets_the_round_end_that_has_the_turn_of_the_frozen_one() {
-        begin(a, Asked.create("10")).answer();
-        Hold writes = script.hold(Calls.WRITES, c, a, b);
-        Pending lent = begin(c, Asked.add(1));
-        Pending waiting = begin(b, Asked.add(2));
-        a.pause();
-
-        script.pass(250);
-        writes.release();
-
-        assertThat(List.of(lent, waiting))
-                .extracting(add -> add.answer().value())
-                .containsExactly("11", "13");
-    }
-
-    @Test
-    void next_home_lets_the_round_end_that_has_the_turn_of_the_stopping_one() {
-        begin(a, Asked.create("10")).answer();
-        Hold writes = script.hold(Calls.WRITES, c, a, b);
-        Pending lent = begin(c, Asked.add(1));
-        a.process().drain();
-        letBHearFromA();
-        Pending waiting = begin(b, Asked.add(2));
-
-        script.pass(250);
-        writes.release();
-
-        assertThat(List.of(lent, waiting))
-                .extracting(add -> add.answer().value())
-                .containsExactly("11", "13");
-    }
-
-    private void letBHearFromA() {
-        String key = Stream.iterate("other", name -> name + "+")
-                .filter(name -> b.process().replicasOf(name).contains(a.id()))
-                .findFirst()
-                .orElseThrow();
-        RequestOptions fromAll = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
-        long deadline = b.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        script.answer(b, new CoordinatorMessages.Read(new ReadRequest(key, fromAll, deadline)));
-    }
-
-    @Test
-    void home_that_thaws_takes_back_the_turns_that_nobody_waits_for_any_more() {
+    void replica_repeats_a_write_with_the_id_of_its_client_when_the_home_freezes() {
         begin(a, Asked.create("10")).answer();
         a.pause();
-        answersWithin250Millis(List.of(begin(b, Asked.add(1)), begin(c, Asked.add(1))));
-        a.resume();
-        script.pass(1);
+        RequestOptions id = RequestOptions.NONE
+                .with(RequestFields.ID, new WriteId(HybridTimestamp.ofMillis(script.nowMillis()), "shop"))
+                .with(RequestFields.FIRST, true);
 
-        assertThat(answerSoon(a, Asked.add(1)).value()).isEqualTo("13");
+        assertThat(script.attemptAsClient(b, Asked.add(1), id).answerWithin(250).value())
+                .isEqualTo("11");
+        assertThat(valueAfterThaw()).isEqualTo("11");
+    }
+
+    @Test
+    void home_holds_its_rounds_back_for_an_older_node_but_not_for_long() {
+        long deadline = a.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        script.answer(a, new CoordinatorMessages.BorrowTurn(Script.KEY, deadline));
+
+        Pending add = begin(a, Asked.add(1));
+
+        assertThat(add.isAnswered()).isFalse();
+        assertThat(add.answerWithin(SOON_MILLIS).value()).isEqualTo("1");
     }
 
     @Test
@@ -210,49 +192,18 @@ class FrozenNodeSchedulesTest {
         assertThat(stuck.answer()).isEqualTo(Told.UNKNOWN);
     }
 
-    /** Pauses a when it has its promises for an add of x, and has written the sum only to itself. */
-    private Pending addPausedInItsRound(Hold writes) {
-        Pending add = begin(x, Asked.add(1));
-        assertThat(writes.isEmpty()).isFalse();
+    @Test
+    void add_whose_home_pauses_in_its_round_counts_once_beside_a_later_one() {
+        Hold writes = script.hold(Calls.WRITES, a, b, c);
+        Pending first = begin(x, Asked.add(1));
         a.pause();
         script.pass(SOON_MILLIS);
-        return add;
-    }
-
-    @Test
-    void round_of_a_home_that_only_pauses_is_not_crossed() {
-        Hold writes = script.hold(Calls.WRITES, a, b, c);
-        Pending first = addPausedInItsRound(writes);
-        Pending second = begin(x, Asked.add(2));
-        script.pass(SOON_MILLIS);
+        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("2");
 
         a.resume();
         writes.release();
 
-        assertThat(List.of(first, second))
-                .extracting(add -> add.answer().value())
-                .containsExactly("1", "3");
-    }
-
-    @Test
-    void write_that_waits_behind_a_stuck_one_is_not_applied_at_its_deadline() {
-        Hold writes = script.hold(Calls.WRITES, a, b, c);
-        addPausedInItsRound(writes);
-
-        assertThat(script.beginAsClient(x, Asked.add(2), 2 * SOON_MILLIS).answer())
-                .isEqualTo(Told.NOTHING);
-
-        writes.release();
-        assertThat(valueAfterThaw()).isEqualTo("1");
-    }
-
-    @Test
-    void write_that_waits_behind_a_stuck_one_goes_on_when_the_home_is_down() {
-        a.pause();
-        Pending stuck = begin(x, Asked.add(1));
-        script.pass(SOON_MILLIS);
-
-        assertThat(begin(x, Asked.add(2)).answer().value()).isEqualTo("2");
-        assertThat(stuck.answer()).isEqualTo(Told.UNKNOWN);
+        assertThat(first.answer().value()).isEqualTo("3");
+        assertThat(valueAfterThaw()).isEqualTo("3");
     }
 }

@@ -8,6 +8,7 @@ import io.kvorum.bus.StorageMessages;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.paxos.Vote;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -203,7 +204,7 @@ class ReservedPurgeSchedulesTest {
                 replica.losePower();
                 script.start(replica);
             }
-            assertThat(script.deliverLate(replica, held).isYes()).isFalse();
+            assertThat(script.deliverLate(replica, held)).isInstanceOf(Vote.Rejected.class);
             assertThat(script.held(replica).values()).isEmpty();
         }
     }
@@ -219,7 +220,7 @@ class ReservedPurgeSchedulesTest {
 
         script.start(a);
 
-        assertThat(script.deliverLate(a, held).isYes()).isFalse();
+        assertThat(script.deliverLate(a, held)).isInstanceOf(Vote.Rejected.class);
         assertThat(script.call(a, Asked.create("next")).isWritten()).isTrue();
     }
 

@@ -8,9 +8,9 @@ import io.kvorum.check.Asked;
 import io.kvorum.check.Registers;
 import io.kvorum.check.Told;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.Vote;
 import io.kvorum.peer.Wire;
-import io.kvorum.quorum.Step;
-import io.kvorum.quorum.Vote;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
@@ -249,7 +249,7 @@ public final class Script {
 
     /** Brings a replica a step of a round that was on its way for any length of time. */
     Vote deliverLate(SimNode to, Record written) {
-        return answer(to, new StorageMessages.TakeSteps(List.of(Step.accept("", written)), Long.MAX_VALUE))
+        return answer(to, new StorageMessages.StoreVotes(List.of(new Accept("", written)), Long.MAX_VALUE))
                 .get(0);
     }
 

@@ -1,10 +1,17 @@
-package io.kvorum.version;
+package io.kvorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.paxos.PaxosMessage.Accept;
+import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.Versions;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +32,26 @@ class AcceptorTest {
         return Versioned.empty().promising(at(millis));
     }
 
+    private static Acceptor holding(Versioned held) {
+        return new Acceptor(held.isEmpty() ? Optional.empty() : Optional.of(Record.of("key", held)), 0, 0);
+    }
+
+    private static Acceptor.Decision prepare(Versioned held, long ballot) {
+        return holding(held).onPrepare(new Prepare("", "key", at(ballot)));
+    }
+
+    private static boolean accepts(Versioned held, Versioned written) {
+        return holding(held).onAccept(new Accept("", Record.of("key", written))).vote() instanceof Vote.Accepted;
+    }
+
     @Test
     void a_promise_exceeds_the_last_one_and_the_record() {
-        assertThat(Acceptor.mayPromise(promise(5), at(5))).isFalse();
-        assertThat(Acceptor.mayPromise(plain("a", 5), at(5))).isFalse();
-        assertThat(Acceptor.mayPromise(plain("a", 4).promising(at(5)), at(6))).isTrue();
+        assertThat(prepare(promise(5), 5)).isEqualTo(new Acceptor.Decision(new Vote.Rejected(at(5)), promise(5)));
+        assertThat(prepare(plain("a", 5), 5).vote()).isEqualTo(new Vote.Rejected(at(5)));
+
+        Versioned held = plain("a", 4).promising(at(5));
+        Vote promised = new Vote.Promised(Optional.of(Record.of("key", held)), 0, 0);
+        assertThat(prepare(held, 6)).isEqualTo(new Acceptor.Decision(promised, held.promising(at(6))));
     }
 
     @Test
@@ -37,9 +59,9 @@ class AcceptorTest {
         Versioned written = round(Versioned.empty(), "a", 5);
 
         assertThat(List.of(Versioned.empty(), promise(5), written, plain("z", 5)))
-                .allMatch(held -> Acceptor.mayAccept(held, written));
+                .allMatch(held -> accepts(held, written));
         assertThat(List.of(promise(6), written.promising(at(6)), plain("b", 6)))
-                .noneMatch(held -> Acceptor.mayAccept(held, written));
+                .noneMatch(held -> accepts(held, written));
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.kvorum.replication.paxos;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.paxos.Acceptor;
 import io.kvorum.request.Waits;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.version.Acceptor;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Needed;
@@ -13,26 +13,28 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 
 /**
- * What one request without an id, or one batch of such adds, wants of a key through all its rounds, and what each of them writes. Pure.
+ * The change that one write without an id makes, or one batch of such adds. Without a receipt, a retry recognizes the
+ * write by its dot. Writes lack an id only on a key's sole replica, while some member is too old for ids, or after
+ * their ids were refused. Pure.
  *
  * <p>Some writes are made from the value that a round finds: a sum, a take, a new or a kept expiry. If a retry finds another value, the
  * write is outdated. That round writes what it found, after which the write can never take effect, and the request may begin anew.
  */
-final class Proposal implements Change {
-    /** Null for a read, and for adds. */
+final class WriteWithoutId implements Change {
+    /** Null for adds. */
     private final WriteRequest request;
 
     private final AddBatch adds;
-    /** Of adds, null until it is known which of them writes last. */
+    /** For adds, null until it is known which of them writes last. */
     private Dot dot;
-    /** Until when the copies of a plain write may show themselves that was sent before its rounds; else 0. */
+    /** If the write was sent as a plain one first, until when its copies may still arrive; else 0. */
     private final long sentUntilMillis;
-    /** Made once: a dot names one value, with one end. */
+    /** The sibling to write. It is made only once, because a dot names one value with one expiry. */
     private Sibling own;
     /** The value that stood when {@link #own} was made; null for none. */
     private Sibling base;
 
-    private Proposal(WriteRequest request, AddBatch adds, Dot dot, Sibling sent) {
+    private WriteWithoutId(WriteRequest request, AddBatch adds, Dot dot, Sibling sent) {
         this.request = request;
         this.adds = adds;
         this.dot = dot;
@@ -40,24 +42,19 @@ final class Proposal implements Change {
         this.sentUntilMillis = sent == null ? 0 : Needed.until(sent.expiresMillis(), sent.timestamp());
     }
 
-    /** Of a read, which changes nothing. */
-    static Proposal unchanged() {
-        return new Proposal(null, null, null, null);
+    /** The change of a write that no replica has seen yet. */
+    static WriteWithoutId of(WriteRequest request, Dot fresh) {
+        return new WriteWithoutId(request, null, fresh, null);
     }
 
-    /** Of a write that no replica has seen yet. */
-    static Proposal of(WriteRequest request, Dot fresh) {
-        return new Proposal(request, null, fresh, null);
+    /** The change of adds that no replica has seen yet. */
+    static WriteWithoutId ofAdds(AddBatch adds) {
+        return new WriteWithoutId(null, adds, null, null);
     }
 
-    /** Of adds that no replica has seen yet. */
-    static Proposal ofAdds(AddBatch adds) {
-        return new Proposal(null, adds, null, null);
-    }
-
-    /** Of a plain write that some replicas hold, and that others refused because the key is reserved. */
-    static Proposal ofSent(WriteRequest request, Sibling sent) {
-        return new Proposal(request, null, sent.dot(), sent);
+    /** The change of a plain write that some replicas hold, and that others refused because the key is reserved. */
+    static WriteWithoutId ofSent(WriteRequest request, Sibling sent) {
+        return new WriteWithoutId(request, null, sent.dot(), sent);
     }
 
     @Override
@@ -66,7 +63,7 @@ final class Proposal implements Change {
         if (isMadeFromBase()) {
             return isBase(value);
         }
-        return adds != null ? adds.changes(value) : request != null && request.changes(value);
+        return adds != null ? adds.changes(value) : request.changes(value);
     }
 
     private boolean isMadeFromBase() {
@@ -78,20 +75,20 @@ final class Proposal implements Change {
     }
 
     /** Whether the request has to begin anew, now that a majority holds this state. Its write has not taken effect, and never will. */
-    boolean isOutdatedIn(Versioned decided) {
-        return isMadeFromBase() && !standsIn(decided);
+    boolean isOutdatedIn(Versioned chosen) {
+        return isMadeFromBase() && !standsIn(chosen);
     }
 
     /** What the client is shown of a state in which its write stands: a take shows the value that it deleted. */
-    Versioned shown(Versioned decided) {
-        return request.isTake() ? decided.afterRound(decided.maxTimestamp(), base) : decided;
+    Versioned shown(Versioned chosen) {
+        return request.isTake() ? chosen.afterRound(chosen.maxTimestamp(), base) : chosen;
     }
 
     @Override
     public void waitFor(Waits.Cause cause) {
         if (adds != null) {
             adds.waitFor(cause);
-        } else if (request != null) {
+        } else {
             request.waits().waitFor(cause);
         }
     }
@@ -106,12 +103,12 @@ final class Proposal implements Change {
         return state.last() != null && state.last().dot().equals(dot);
     }
 
-    /** @throws KvorumException OUTCOME_UNKNOWN when an earlier attempt may have taken effect, and has been replaced since */
+    /** Throws OUTCOME_UNKNOWN if an earlier round may have been chosen, and has been overwritten since. */
     @Override
-    public Versioned next(Versioned found, HybridTimestamp round, long nowMillis, long floorMillis) {
+    public Versioned next(Versioned found, HybridTimestamp ballot, long nowMillis, long floorMillis) {
         Sibling last = found.shownAt(nowMillis).last();
         if (standsIn(found)) {
-            return found.afterRound(round, last);
+            return found.afterRound(ballot, last);
         }
         if (mayBeWritten() && found.context().covers(dot)) {
             throw crossed();
@@ -121,9 +118,9 @@ final class Proposal implements Change {
         }
         if (changes(last)) {
             requireWanted();
-            return found.afterRound(round, own(last, round, nowMillis));
+            return found.afterRound(ballot, own(last, ballot, nowMillis));
         }
-        return found.afterRound(round, last == null ? new Sibling(Dot.NONE, round, null) : last);
+        return Change.keeping(found, last, ballot);
     }
 
     @Override
@@ -131,17 +128,17 @@ final class Proposal implements Change {
         return Math.max(sentUntilMillis, ReservedKeys.plainUntilMillis(found));
     }
 
-    /** The state that a write without a condition would have made in this round, had not a later one replaced it at once. */
-    Versioned replacedAt(HybridTimestamp round, long nowMillis) {
-        return Versioned.empty().afterRound(round, own(null, round, nowMillis));
+    /** The state that a write without a condition would have made in this round, had a later write not replaced it at once. */
+    Versioned replacedAt(HybridTimestamp ballot, long nowMillis) {
+        return Versioned.empty().afterRound(ballot, own(null, ballot, nowMillis));
     }
 
-    private Sibling own(Sibling last, HybridTimestamp round, long nowMillis) {
+    private Sibling own(Sibling last, HybridTimestamp ballot, long nowMillis) {
         if (own == null) {
             base = Effects.valueOf(last);
             own = adds != null
-                    ? adds.propose(base, round, nowMillis)
-                    : Effects.written(request, base, dot, round, nowMillis);
+                    ? adds.propose(base, ballot, nowMillis)
+                    : Effects.written(request, base, dot, ballot, nowMillis);
             dot = own.dot();
         }
         return own;

@@ -1,32 +1,31 @@
 package io.kvorum.replication.paxos;
 
+import io.kvorum.paxos.Vote;
 import io.kvorum.quorum.ReadTally;
-import io.kvorum.quorum.Vote;
 import io.kvorum.replication.ReadRepair;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
 import java.util.List;
 
-/** The read repair of a plain read that has only looked at its replicas. It begins when all of them have answered or failed. */
-final class LookRepair {
+/** The read repair for a plain read of a reserved key that needed no round. It begins when all replicas have responded or failed. */
+final class PaxosReadRepair {
     private final ReplicationPorts ports;
     private final ReadRepair repair;
     private final ReadTally tally;
     private boolean ended;
 
-    LookRepair(String key, List<String> replicas, ReplicationSettings settings, ReplicationPorts ports) {
-        this.ports = ports;
-        this.repair = new ReadRepair(settings, ports);
-        this.tally = new ReadTally(key, replicas, 1, settings.policy());
+    PaxosReadRepair(String key, List<String> replicas, ProposerContext context) {
+        this.ports = context.ports();
+        this.repair = new ReadRepair(context.settings(), ports);
+        this.tally = new ReadTally(key, replicas, 1, context.settings().policy());
     }
 
-    /** To be told every vote on the look. A retry may ask other replicas than the first try did, which are ignored. */
+    /** Takes a response to the read. A retry may ask other replicas than the first attempt did, and those are ignored. */
     void heard(String node, Vote vote) {
         if (ended || !tally.replicas().contains(node)) {
             return;
         }
-        if (vote.isYes()) {
-            tally.answered(node, vote.held());
+        if (vote instanceof Vote.State state) {
+            tally.answered(node, state.held().orElse(null));
         } else {
             tally.failed(node);
         }
@@ -38,6 +37,6 @@ final class LookRepair {
 
     /** The replicas of a busy key differ most of the time, and its rounds bring them together anyway. */
     private boolean isRoundUnderWay() {
-        return Math.abs(ports.clock().wallMillis() - tally.merged().latest().millis()) < BorrowedTurns.BUSY_MILLIS;
+        return Math.abs(ports.clock().wallMillis() - tally.merged().latest().millis()) < BusyKeys.BUSY_MILLIS;
     }
 }

@@ -1,0 +1,51 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Coordinator;
+import io.kvorum.replication.LargeReads;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.version.HybridClock;
+import io.kvorum.version.Record;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Function;
+
+/**
+ * Reads this node's own record of a key before a proposer begins. Every vote brings a record of about that size, so
+ * requests for large records wait for memory, as plain reads do. Used on the coordinator's loop.
+ */
+record LocalRecords(ReplicationPorts ports, HybridClock ballots, LargeReads largeReads) {
+    /** Runs the work when there is memory for it. The state that it gets is only a guess, and empty for a large record. */
+    <T> Future<T> withState(String key, long deadlineNanos, Function<Versioned, Future<T>> work) {
+        return ports.replicas()
+                .look(key, Record.SMALL_BYTES, false, deadlineNanos)
+                .otherwise(Replicas.Look.UNKNOWN)
+                .compose(look -> {
+                    Versioned own = look.record() == null
+                            ? Versioned.empty()
+                            : look.record().versioned();
+                    ballots.observe(own.latest());
+                    return look.heldBack() == 0
+                            ? work.apply(own)
+                            : awaitMemory(look.heldBack(), deadlineNanos)
+                                    .compose(taken -> Coordinator.guarded(() -> work.apply(own))
+                                            .onComplete(ended -> largeReads.leave(taken)));
+                });
+    }
+
+    private Future<Long> awaitMemory(long lineBytes, long deadlineNanos) {
+        LargeReads.Turn turn = largeReads.enter(lineBytes);
+        Promise<Long> taken = Promise.promise();
+        Scheduler.Cancellable alarm = ports.scheduler().after(ports.millisUntil(deadlineNanos), () -> {
+            largeReads.forget(turn);
+            taken.fail(LargeReads.tooLate(lineBytes));
+        });
+        turn.come().onSuccess(bytes -> {
+            alarm.cancel();
+            ports.scheduler().soon(() -> taken.complete(bytes));
+        });
+        return taken.future();
+    }
+}

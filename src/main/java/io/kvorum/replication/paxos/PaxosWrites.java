@@ -1,0 +1,172 @@
+package io.kvorum.replication.paxos;
+
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Forwarder;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.Waits;
+import io.kvorum.request.WriteAnswer;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.PreferenceList;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Sibling;
+import io.kvorum.version.Versioned;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Decides on which node a write's proposer runs, and what its client hears. A round is correct anywhere, but rounds of
+ * different nodes preempt each other. So a replica gives the write an id, runs it itself if the key is idle, and
+ * forwards it to the key's <em>home</em>, the first responsive replica, if the key is busy. The id makes both risks
+ * harmless: a preempted write finds its outcome in its receipt, and one that is stuck at the home can be repeated.
+ * Used on the coordinator's loop.
+ */
+final class PaxosWrites {
+    /** A forwarded write keeps this fraction of its time for the response. */
+    private static final int WAY_BACK_SHARE = 8;
+
+    private final ProposerContext context;
+    private final ReplicationPorts ports;
+    private final Supplier<Layout> layout;
+    private final LocalRecords local;
+    private final BusyKeys busyKeys;
+    private final Forwarder forwarder;
+    private final BatchRounds batches;
+
+    PaxosWrites(
+            ProposerContext context,
+            Supplier<Layout> layout,
+            LocalRecords local,
+            BusyKeys busyKeys,
+            Forwarder forwarder) {
+        this.context = context;
+        this.ports = context.ports();
+        this.layout = layout;
+        this.local = local;
+        this.busyKeys = busyKeys;
+        this.forwarder = forwarder;
+        this.batches = new BatchRounds(context, local);
+    }
+
+    Future<WriteAnswer> write(WriteRequest request, PreferenceList replicas) {
+        boolean hasId = request.options().says(RequestFields.ID);
+        // A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it.
+        boolean isRepeatable = hasId && !request.forwarded();
+        int place = replicas.nodes().indexOf(context.settings().self());
+        if (request.forwarded() || place < 0 || replicas.nodes().size() == 1) {
+            return writeHere(request, isRepeatable);
+        }
+        // Until all members know ids, every write goes to the home, because being preempted could make its outcome
+        // unknown.
+        boolean staysHere = !busyKeys.contains(request.key()) && (hasId || forwarder.canGiveIds());
+        List<String> ahead = staysHere ? List.of() : responsive(replicas.nodes().subList(0, place));
+        return hasId && ahead.isEmpty()
+                ? writeHere(request, isRepeatable)
+                : forwarder.forwardOrRun(request, ahead, attempt -> writeHere(attempt, isRepeatable));
+    }
+
+    private List<String> responsive(List<String> nodes) {
+        Replicas peers = ports.replicas();
+        return nodes.stream()
+                .filter(node -> peers.isUp(node) && !peers.suspects(node) && !peers.isSick(node))
+                .toList();
+    }
+
+    private Future<WriteAnswer> writeHere(WriteRequest request, boolean isRepeatable) {
+        request.waits().waitFor(Waits.Cause.KEY);
+        if (request.isAdd() || request.options().says(RequestFields.ID)) {
+            return inBatch(request, null, isRepeatable);
+        }
+        String key = request.key();
+        KeyQueues.Work<WriteAnswer> work =
+                chosen -> local.withState(key, request.deadlineNanos(), own -> proposeWithNewDot(request, own, chosen));
+        return request.isConditional() || request.dependsOnValue()
+                ? context.queues().inTurn(key, request.deadlineNanos(), work)
+                : context.queues()
+                        .writePlainly(
+                                key, request.deadlineNanos(), w(request), work, later -> replaced(request, later));
+    }
+
+    private Future<WriteAnswer> inBatch(WriteRequest request, Sibling sent, boolean isRepeatable) {
+        int w = Math.max(w(request), layout.get().spec().majority());
+        return batches.write(new PendingWrite(request, sent, isRepeatable, w, deadlineOf(request), Promise.promise()));
+    }
+
+    /** The replicas that must hold the write, by the present layout. */
+    private int w(WriteRequest request) {
+        return Layout.required(request.w(), QuorumSpec::w)
+                .applyAsInt(layout.get().spec());
+    }
+
+    /** A write gets its dot only in its turn, because a later dot of this actor would cover the writes that still wait. */
+    private Future<WriteAnswer> proposeWithNewDot(
+            WriteRequest request, Versioned own, Consumer<ReadAnswer> whenChosen) {
+        request.waits().waitFor(Waits.Cause.DISK);
+        HybridTimestamp seen = request.context() == null
+                ? HybridTimestamp.ZERO
+                : request.context().timestamp();
+        return context.paxosPorts()
+                .mintDot(request.key(), request.deadlineNanos())
+                .compose(dot -> propose(request, WriteWithoutId.of(request, dot), seen, own, whenChosen));
+    }
+
+    /** The response to a write that counts as overwritten at once by this state. Its ETag is one that no replica holds. */
+    private Future<WriteAnswer> replaced(WriteRequest request, ReadAnswer later) {
+        HybridTimestamp ballot = later.versioned().maxTimestamp();
+        return context.paxosPorts()
+                .mintDot(request.key(), request.deadlineNanos())
+                .map(dot -> {
+                    Versioned state = WriteWithoutId.of(request, dot)
+                            .replacedAt(ballot, ports.clock().wallMillis());
+                    return new WriteAnswer(request.key(), state, ballot, later.quorumResult());
+                });
+    }
+
+    /** See {@link PaxosCoordinator#finish}. The write keeps the dot that it has, so it cannot be forwarded. */
+    Future<WriteAnswer> finish(WriteRequest request, Sibling sent) {
+        request.waits().waitFor(Waits.Cause.KEY);
+        if (request.options().says(RequestFields.ID)) {
+            return inBatch(request, sent, !request.forwarded());
+        }
+        Function<Versioned, Future<WriteAnswer>> work =
+                own -> propose(request, WriteWithoutId.ofSent(request, sent), sent.timestamp(), own, chosen -> {});
+        long deadlineNanos = request.deadlineNanos();
+        return context.queues()
+                .inTurn(request.key(), deadlineNanos, chosen -> local.withState(request.key(), deadlineNanos, work));
+    }
+
+    private Future<WriteAnswer> propose(
+            WriteRequest request,
+            WriteWithoutId write,
+            HybridTimestamp above,
+            Versioned own,
+            Consumer<ReadAnswer> whenChosen) {
+        Proposer proposer = new Proposer(request.key(), write, request.w(), deadlineOf(request), context);
+        return proposer.propose(above, own).compose(chosen -> {
+            Versioned state = chosen.versioned();
+            if (write.isOutdatedIn(state)) {
+                return proposeWithNewDot(request, state, whenChosen);
+            }
+            whenChosen.accept(chosen);
+            return write.standsIn(state)
+                    ? Future.succeededFuture(new WriteAnswer(
+                            request.key(), write.shown(state), state.maxTimestamp(), chosen.quorumResult()))
+                    : Future.failedFuture(
+                            Effects.refusal(request, chosen, ports.clock().wallMillis()));
+        });
+    }
+
+    /** A node that forwarded the write must hear in time that nothing was written, or it has to call the outcome unknown. */
+    private long deadlineOf(WriteRequest request) {
+        long wayBack = request.forwarded() ? ports.millisUntil(request.deadlineNanos()) / WAY_BACK_SHARE : 0;
+        return request.deadlineNanos() - TimeUnit.MILLISECONDS.toNanos(wayBack);
+    }
+}
