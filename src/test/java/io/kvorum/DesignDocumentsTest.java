@@ -82,7 +82,7 @@ class DesignDocumentsTest {
                 .toList();
         List<String> expected = PeerCalls.all().stream()
                 .map(call -> "| `" + call.route().method() + " " + call.route().path() + "` | "
-                        + about(call.answerer().question()))
+                        + about(call.answerer().message()))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(10).containsAll(expected).hasSize(expected.size() + 1);
         assertThat(rows).as("for operators").contains("| `GET /internal/fetch/:key` | one key");

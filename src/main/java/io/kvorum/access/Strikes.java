@@ -10,7 +10,7 @@ public final class Strikes {
     static final int MAX_SOURCES = 10_000;
 
     private final Clock clock;
-    private final int most;
+    private final int max;
     private final long strikeNanos;
     /** When all will be forgiven; the source that failed last stands at the end. */
     private final Map<String, Long> clearNanos = new LinkedHashMap<>();
@@ -18,19 +18,19 @@ public final class Strikes {
     /**
      * Nobody has any.
      *
-     * @param most that a source can have
+     * @param max that a source can have
      * @param strikeMillis after so long one is forgiven
      */
-    public Strikes(Clock clock, int most, long strikeMillis) {
+    public Strikes(Clock clock, int max, long strikeMillis) {
         this.clock = clock;
-        this.most = most;
+        this.max = max;
         this.strikeNanos = TimeUnit.MILLISECONDS.toNanos(strikeMillis);
     }
 
     /** Counts a failure; yields how many the source has with it. */
     public synchronized int add(String source) {
         long now = clock.nanoTime();
-        long left = Math.min(most * strikeNanos, left(clearNanos.remove(source), now) + strikeNanos);
+        long left = Math.min(max * strikeNanos, left(clearNanos.remove(source), now) + strikeNanos);
         clearNanos.put(source, now + left);
         if (clearNanos.size() > MAX_SOURCES) {
             clearNanos.remove(clearNanos.keySet().iterator().next());
@@ -40,7 +40,7 @@ public final class Strikes {
 
     /** Whether the source has as many as it can have. */
     public synchronized boolean isOut(String source) {
-        return strikes(left(clearNanos.get(source), clock.nanoTime())) == most;
+        return strikes(left(clearNanos.get(source), clock.nanoTime())) == max;
     }
 
     private static long left(Long clearOrNull, long now) {

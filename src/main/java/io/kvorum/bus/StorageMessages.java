@@ -234,7 +234,7 @@ public sealed interface StorageMessages {
     public record Remove(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
 
     /** Purges a record that is no longer needed, unless it has changed. Returns whether it was removed. */
-    public record Forget(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
+    public record PurgeExpired(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
 
     /** Purges tombstones, or asks whether they may be purged. {@link PurgeRequest} describes the response. */
     public record Purge(PurgeRequest request) implements StorageMessages, AboutKeys<List<Boolean>> {}

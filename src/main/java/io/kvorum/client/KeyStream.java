@@ -178,8 +178,8 @@ public final class KeyStream implements ReadStream<KeyEntry> {
     private void ask() {
         asking = true;
         ListOptions asked = next;
-        int most = asked.limit() == 0 ? PAGE : Math.min(PAGE, asked.limit());
-        pages.apply(asked.limit(most))
+        int max = asked.limit() == 0 ? PAGE : Math.min(PAGE, asked.limit());
+        pages.apply(asked.limit(max))
                 .onComplete(
                         page -> then(() -> take(asked, page)),
                         broken -> then(() -> {

@@ -23,20 +23,20 @@ final class ListRetry {
      * Returns the first successful response, or the last failure.
      *
      * @param patience the timeout for all attempts together
-     * @param question sends one attempt, given the time that is left
+     * @param call sends one attempt, given the time that is left
      */
-    static <T> Future<T> ask(Vertx vertx, Duration patience, Function<Duration, Future<T>> question) {
-        return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, question);
+    static <T> Future<T> ask(Vertx vertx, Duration patience, Function<Duration, Future<T>> call) {
+        return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, call);
     }
 
     private static <T> Future<T> ask(
-            Vertx vertx, long deadlineNanos, Duration patience, Function<Duration, Future<T>> question) {
-        return question.apply(patience).recover(failure -> {
+            Vertx vertx, long deadlineNanos, Duration patience, Function<Duration, Future<T>> call) {
+        return call.apply(patience).recover(failure -> {
             long left = deadlineNanos - HttpTransport.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
             boolean isRefusal = failure instanceof UnavailableException refused && refused.status() != 0;
             return isRefusal && left > TimeUnit.MILLISECONDS.toNanos(1)
                     ? vertx.timer(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                            .compose(rested -> ask(vertx, deadlineNanos, Duration.ofNanos(left), question))
+                            .compose(rested -> ask(vertx, deadlineNanos, Duration.ofNanos(left), call))
                     : Future.failedFuture(failure);
         });
     }

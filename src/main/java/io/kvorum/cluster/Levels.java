@@ -109,7 +109,7 @@ public final class Levels {
      * @param members the ids of all members, whether they are up or down
      */
     public int due(Collection<String> members) {
-        int spoken = Math.max(least(members, SpokenLevels::speaks), mostUsed(members));
+        int spoken = Math.max(min(members, SpokenLevels::speaks), maxUsed(members));
         return Math.max(own.requires(), Math.min(own.speaks(), spoken));
     }
 
@@ -118,7 +118,7 @@ public final class Levels {
      * decreases.
      */
     public int usable(Collection<String> members) {
-        int required = Math.max(least(members, SpokenLevels::requires), mostUsed(members));
+        int required = Math.max(min(members, SpokenLevels::requires), maxUsed(members));
         return Math.max(own.uses(), Math.min(own.requires(), required));
     }
 
@@ -177,11 +177,11 @@ public final class Levels {
         return id.equals(node) ? own : SpokenLevels.parse(heard.get(id));
     }
 
-    private int least(Collection<String> members, ToIntFunction<SpokenLevels> what) {
+    private int min(Collection<String> members, ToIntFunction<SpokenLevels> what) {
         return members.stream().mapToInt(id -> what.applyAsInt(said(id))).reduce(what.applyAsInt(own), Math::min);
     }
 
-    private int mostUsed(Collection<String> members) {
+    private int maxUsed(Collection<String> members) {
         return members.stream().mapToInt(id -> said(id).uses()).reduce(own.uses(), Math::max);
     }
 

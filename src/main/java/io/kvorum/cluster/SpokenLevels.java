@@ -38,12 +38,12 @@ public record SpokenLevels(int build, int speaks, int requires, int uses) {
     /**
      * The error message for a node whose level is too low for the cluster, including what to do about it.
      *
-     * @param least the level that the node would have to speak
+     * @param min the level that the node would have to speak
      * @param version a version of Kvorum that speaks that level
      */
-    public String tooLittle(String node, int least, String version) {
-        return "This cluster requires protocol level " + least + ", but " + node
-                + (build < least
+    public String tooLittle(String node, int min, String version) {
+        return "This cluster requires protocol level " + min + ", but " + node
+                + (build < min
                         ? " supports only level " + speaks + ". Upgrade " + node + " to version " + version
                                 + " or later"
                         : " is limited to level " + speaks + ". Remove the cluster.maxLevel setting on " + node);

@@ -26,9 +26,9 @@ public record VoterLists(long confirmations, String origin, long settled, List<V
     public VoterLists {
         lists = List.copyOf(lists);
         Voter.requireMark(origin);
-        long most = lists.isEmpty() ? 0 : Integer.MAX_VALUE;
-        if (Math.min(confirmations, settled) < 0 || Math.max(confirmations, settled) > most) {
-            throw new IllegalArgumentException("the counters in a voter list must be between 0 and " + most);
+        long max = lists.isEmpty() ? 0 : Integer.MAX_VALUE;
+        if (Math.min(confirmations, settled) < 0 || Math.max(confirmations, settled) > max) {
+            throw new IllegalArgumentException("the counters in a voter list must be between 0 and " + max);
         }
     }
 

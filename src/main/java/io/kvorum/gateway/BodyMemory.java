@@ -33,14 +33,14 @@ public final class BodyMemory {
     }
 
     private void requireRoom(long before, long bytes) {
-        long most = limit.getAsLong();
-        if (before + bytes > most) {
+        long max = limit.getAsLong();
+        if (before + bytes > max) {
             taken.addAndGet(-bytes);
             throw new KvorumException(
                     FailureCode.OVERLOADED,
-                    "The node has too little memory left for request and response bodies (" + before + " of " + most
+                    "The node has too little memory left for request and response bodies (" + before + " of " + max
                             + " bytes in use). Retry later, or increase the node's heap size",
-                    Map.of("limit", most));
+                    Map.of("limit", max));
         }
     }
 

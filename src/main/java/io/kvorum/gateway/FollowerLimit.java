@@ -7,20 +7,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A limit on the number of followers, that is, watches and long polls. Callable from any thread. */
 public final class FollowerLimit {
-    private final int most;
+    private final int max;
     private final String advice;
     /** The node-wide limit that this limit is part of; null for the node-wide limit itself. */
     private final FollowerLimit whole;
 
     private final AtomicInteger followers = new AtomicInteger();
 
-    /** @param most {@code limits.followers} */
-    public FollowerLimit(int most) {
-        this(most, "increase limits.followers", null);
+    /** @param max {@code limits.followers} */
+    public FollowerLimit(int max) {
+        this(max, "increase limits.followers", null);
     }
 
-    private FollowerLimit(int most, String advice, FollowerLimit whole) {
-        this.most = most;
+    private FollowerLimit(int max, String advice, FollowerLimit whole) {
+        this.max = max;
         this.advice = advice;
         this.whole = whole;
     }
@@ -30,8 +30,8 @@ public final class FollowerLimit {
      *
      * @param advice what an operator can do when the new limit is reached
      */
-    public FollowerLimit part(int most, String advice) {
-        return new FollowerLimit(most, advice, this);
+    public FollowerLimit part(int max, String advice) {
+        return new FollowerLimit(max, advice, this);
     }
 
     public int followers() {
@@ -43,12 +43,12 @@ public final class FollowerLimit {
         if (whole != null) {
             whole.admit();
         }
-        if (followers.incrementAndGet() > most) {
+        if (followers.incrementAndGet() > max) {
             release();
             throw new KvorumException(
                     FailureCode.TOO_MANY_FOLLOWERS,
-                    "Too many watches and long polls (the limit is " + most + "). Use another node, or " + advice,
-                    Map.of("limit", most));
+                    "Too many watches and long polls (the limit is " + max + "). Use another node, or " + advice,
+                    Map.of("limit", max));
         }
     }
 

@@ -106,10 +106,10 @@ public final class Gateway {
      * Makes a forwarded write stop when its caller abandons it. Any other message from a peer is returned unchanged.
      */
     @SuppressWarnings("unchecked") // a Write replaces a Write
-    public static <A> BusMessage<A> unlessAbandoned(BusMessage<A> question, Abandonment abandonment) {
-        return question instanceof Write write
+    public static <A> BusMessage<A> unlessAbandoned(BusMessage<A> message, Abandonment abandonment) {
+        return message instanceof Write write
                 ? (BusMessage<A>) new Write(write.request().unless(abandonment))
-                : question;
+                : message;
     }
 
     /** Reports what each replica of a key holds. */

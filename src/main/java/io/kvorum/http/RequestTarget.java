@@ -11,10 +11,10 @@ import java.util.Locale;
 public record RequestTarget(String path, String query) {
     public static RequestTarget of(String uri) {
         String target = uri.isEmpty() || uri.charAt(0) == '/' ? uri : withoutAuthority(uri);
-        int question = target.indexOf('?');
-        return question < 0
+        int questionMark = target.indexOf('?');
+        return questionMark < 0
                 ? new RequestTarget(target, null)
-                : new RequestTarget(target.substring(0, question), target.substring(question + 1));
+                : new RequestTarget(target.substring(0, questionMark), target.substring(questionMark + 1));
     }
 
     /** The part of the path that corresponds to {@code :key} at the end of a matching pattern. */

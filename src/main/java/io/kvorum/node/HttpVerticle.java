@@ -174,13 +174,13 @@ final class HttpVerticle extends VerticleBase {
     }
 
     /**
-     * Waits until requests stop arriving, for at most {@code most} periods. Each response closes one connection, and a
+     * Waits until requests stop arriving, for at most {@code maxPeriods} periods. Each response closes one connection, and a
      * client may have a whole pool of them.
      */
-    private Future<Void> farewell(int most) {
+    private Future<Void> farewell(int maxPeriods) {
         return vertx.timer(timers.farewellMillis(), TimeUnit.MILLISECONDS)
-                .compose(over -> most > 1 && api.quietMillis() < timers.farewellMillis()
-                        ? farewell(most - 1)
+                .compose(over -> maxPeriods > 1 && api.quietMillis() < timers.farewellMillis()
+                        ? farewell(maxPeriods - 1)
                         : Future.succeededFuture());
     }
 }

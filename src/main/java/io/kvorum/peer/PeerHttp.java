@@ -77,8 +77,8 @@ final class PeerHttp {
     }
 
     /** Like {@link #call}, but decodes the response, without checking which node sent it. */
-    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q question, String node, String address, long timeoutMillis) {
-        return call(call, question, node, address, timeoutMillis).map(reply -> answer(call, question, reply));
+    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q message, String node, String address, long timeoutMillis) {
+        return call(call, message, node, address, timeoutMillis).map(reply -> answer(call, message, reply));
     }
 
     /**
@@ -86,8 +86,8 @@ final class PeerHttp {
      *
      * @param node the id of the node expected at the address; null if unknown
      */
-    <Q> Future<Wire.Reply> call(PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
-        return send(call, question, address, headers(node, timeoutMillis), timeoutMillis);
+    <Q> Future<Wire.Reply> call(PeerCall<Q, ?> call, Q message, String node, String address, long timeoutMillis) {
+        return send(call, message, address, headers(node, timeoutMillis), timeoutMillis);
     }
 
     /**
@@ -95,14 +95,14 @@ final class PeerHttp {
      * responds by its own.
      */
     <Q> Future<Wire.Reply> callWithoutCatchUp(
-            PeerCall<Q, ?> call, Q question, String node, String address, long timeoutMillis) {
+            PeerCall<Q, ?> call, Q message, String node, String address, long timeoutMillis) {
         Map<String, String> headers = headers(node, timeoutMillis);
         headers.remove(InternalHeaders.ADDRESS);
-        return send(call, question, address, headers, timeoutMillis);
+        return send(call, message, address, headers, timeoutMillis);
     }
 
     private <Q> Future<Wire.Reply> send(
-            PeerCall<Q, ?> call, Q question, String address, Map<String, String> headers, long timeoutMillis) {
+            PeerCall<Q, ?> call, Q message, String address, Map<String, String> headers, long timeoutMillis) {
         PeerCall.Route route = call.route();
         return wire.call(new Wire.Call(
                         route.method(),
@@ -110,7 +110,7 @@ final class PeerHttp {
                         route.path(),
                         headers,
                         route.type(),
-                        call.request().apply(question),
+                        call.request().apply(message),
                         timeoutMillis))
                 .compose(reply -> {
                     if (!isFromNode(reply)) {
@@ -228,9 +228,9 @@ final class PeerHttp {
     }
 
     /** Decodes a reply; throws {@link KvorumException} if it is malformed. */
-    static <Q, A> A answer(PeerCall<Q, A> call, Q question, Wire.Reply reply) {
+    static <Q, A> A answer(PeerCall<Q, A> call, Q message, Wire.Reply reply) {
         try {
-            return call.answer().read(question, reply.body());
+            return call.answer().read(message, reply.body());
         } catch (MalformedRecordException e) {
             throw new KvorumException(
                     FailureCode.OUTCOME_UNKNOWN,

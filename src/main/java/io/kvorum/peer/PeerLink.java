@@ -160,8 +160,8 @@ final class PeerLink {
     }
 
     /** Calls the peer, unless it is down. */
-    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q question, long timeoutMillis) {
-        return ifAdmitted(() -> send(call, question, timeoutMillis));
+    <Q, A> Future<A> ask(PeerCall<Q, A> call, Q message, long timeoutMillis) {
+        return ifAdmitted(() -> send(call, message, timeoutMillis));
     }
 
     private <T> Future<T> ifAdmitted(Supplier<Future<T>> call) {
@@ -173,10 +173,10 @@ final class PeerLink {
     }
 
     /** Calls the peer even if it is down, and records the outcome in its health. */
-    <Q, A> Future<A> send(PeerCall<Q, A> call, Q question, long timeoutMillis) {
+    <Q, A> Future<A> send(PeerCall<Q, A> call, Q message, long timeoutMillis) {
         long beganNanos = clock.nanoTime();
         boolean isProbe = !peer.reachable();
-        return http.call(call, question, peer.node(), peer.address(), timeoutMillis)
+        return http.call(call, message, peer.node(), peer.address(), timeoutMillis)
                 .compose(reply -> PeerHttp.from(peer.node(), reply))
                 .onSuccess(reply -> peer.answered(reply.header(Sickness.HEADER)))
                 .recover(failure -> {
@@ -199,7 +199,7 @@ final class PeerLink {
                 .compose(reply -> call.isAboutKeys()
                         ? learnt.apply(peer.address(), reply).map(reply)
                         : Future.succeededFuture(reply))
-                .map(reply -> PeerHttp.answer(call, question, reply));
+                .map(reply -> PeerHttp.answer(call, message, reply));
     }
 
     private boolean isAgainstPeer(Throwable failure, PeerCall<?, ?> call, long timeoutMillis) {

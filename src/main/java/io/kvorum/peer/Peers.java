@@ -362,11 +362,11 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
      *
      * @return fails with a {@link KvorumException}
      */
-    public <Q, A> Future<A> ask(Member node, PeerCall<Q, A> call, Q question) {
-        return http.call(call, question, node.id(), node.address(), settings.peerTimeoutMillis())
+    public <Q, A> Future<A> ask(Member node, PeerCall<Q, A> call, Q message) {
+        return http.call(call, message, node.id(), node.address(), settings.peerTimeoutMillis())
                 .compose(reply -> PeerHttp.from(node.id(), reply))
                 .recover(failure -> Future.failedFuture(http.explained(node.id(), node.address(), failure)))
-                .map(reply -> PeerHttp.answer(call, question, reply));
+                .map(reply -> PeerHttp.answer(call, message, reply));
     }
 
     @Override

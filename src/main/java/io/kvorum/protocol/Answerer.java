@@ -10,10 +10,10 @@ public sealed interface Answerer {
      * The type of the bus message that the call becomes inside the node, which also gives the call's scope; null if
      * there is none.
      */
-    Class<?> question();
+    Class<?> message();
 
     /** A call that is served by its own hand-written handler. */
-    record ByHand(Class<?> question) implements Answerer {}
+    record ByHand(Class<?> message) implements Answerer {}
 
     /**
      * A call that is served by sending one bus message to a part of the node, and encoding the response.
@@ -25,30 +25,30 @@ public sealed interface Answerer {
      * @param <A> the response to the bus message
      */
     record ByPart<A>(
-            Class<?> question,
-            QuestionReader<A> reader,
+            Class<?> message,
+            MessageReader<A> reader,
             String type,
             Function<A, byte[]> writer,
             boolean onlyOnce,
             boolean asItIs)
             implements Answerer {
         static <A, Q extends BusMessage<A>> ByPart<A> of(
-                Class<Q> question, QuestionReader<A> reader, String type, Function<A, byte[]> writer) {
-            return new ByPart<>(question, reader, type, writer, false, false);
+                Class<Q> message, MessageReader<A> reader, String type, Function<A, byte[]> writer) {
+            return new ByPart<>(message, reader, type, writer, false, false);
         }
 
         ByPart<A> once() {
-            return new ByPart<>(question, reader, type, writer, true, asItIs);
+            return new ByPart<>(message, reader, type, writer, true, asItIs);
         }
 
         ByPart<A> beforeCatchingUp() {
-            return new ByPart<>(question, reader, type, writer, onlyOnce, true);
+            return new ByPart<>(message, reader, type, writer, onlyOnce, true);
         }
     }
 
     /** A decoder that turns an HTTP request into a bus message. */
     @FunctionalInterface
-    interface QuestionReader<A> {
+    interface MessageReader<A> {
         /**
          * Decodes a request body.
          *

@@ -20,7 +20,7 @@ import java.util.function.ToIntFunction;
 public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerReader<Q, A> answer, Answerer answerer) {
     /** Whether the call is about several keys. Its response then covers each of them, in request order. */
     public boolean isAboutKeys() {
-        return answerer.question() != null && AboutKeys.class.isAssignableFrom(answerer.question());
+        return answerer.message() != null && AboutKeys.class.isAssignableFrom(answerer.message());
     }
 
     /**
@@ -58,9 +58,9 @@ public record PeerCall<Q, A>(Route route, Function<Q, Buffer> request, AnswerRea
         /**
          * Decodes a response body.
          *
-         * @param question the request that was sent
+         * @param message the request that was sent
          * @param body null or empty if the response has none
          */
-        A read(Q question, Buffer body) throws MalformedRecordException;
+        A read(Q message, Buffer body) throws MalformedRecordException;
     }
 }

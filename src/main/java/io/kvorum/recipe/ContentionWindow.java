@@ -50,7 +50,7 @@ final class ContentionWindow {
     }
 
     private void scale(double factor) {
-        double most = Math.min(LARGEST_MILLIS, Math.max((double) Loop.LONGEST_BACKOFF_MILLIS, GROWTH * lastRaceMillis));
-        millis = Math.max(SMALLEST_MILLIS, Math.min(millis * factor, most));
+        double max = Math.min(LARGEST_MILLIS, Math.max((double) Loop.LONGEST_BACKOFF_MILLIS, GROWTH * lastRaceMillis));
+        millis = Math.max(SMALLEST_MILLIS, Math.min(millis * factor, max));
     }
 }

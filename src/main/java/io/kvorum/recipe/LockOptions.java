@@ -147,10 +147,9 @@ public final class LockOptions {
         return within("Lock lease", time, renewed ? Duration.ofSeconds(1) : Duration.ofMillis(1));
     }
 
-    private static Duration within(String what, Duration time, Duration least) {
-        if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(
-                    what + " must be between " + text(least) + " and 365d, got " + text(time));
+    private static Duration within(String what, Duration time, Duration min) {
+        if (time.compareTo(min) < 0 || time.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException(what + " must be between " + text(min) + " and 365d, got " + text(time));
         }
         return time;
     }

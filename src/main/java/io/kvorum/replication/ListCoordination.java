@@ -101,8 +101,8 @@ final class ListCoordination {
     }
 
     Future<ListAnswer> start() {
-        long most = request.values() ? MAX_BYTES : Math.min(MAX_BYTES, 4 * ENTRY_BYTES * limit);
-        return shared.turns().take(most, request.deadlineNanos(), () -> {
+        long maxBytes = request.values() ? MAX_BYTES : Math.min(MAX_BYTES, 4 * ENTRY_BYTES * limit);
+        return shared.turns().take(maxBytes, request.deadlineNanos(), () -> {
             // The calls to the members end at the deadline, but a response that names a newer member list may still
             // have to wait until this node has learned that list.
             Scheduler.Cancellable alarm =
@@ -118,14 +118,14 @@ final class ListCoordination {
             return;
         }
         Layout asOf = cluster.layout().get();
-        KeysRequest question = new KeysRequest(
+        KeysRequest keysRequest = new KeysRequest(
                 request.prefix(),
                 after,
                 share(limit - entries.size(), asOf),
                 MAX_BYTES - bytes,
                 request.directory(),
                 request.values());
-        ask(question, asOf)
+        ask(keysRequest, asOf)
                 .compose(this::read)
                 .onSuccess(part -> {
                     // If the ring changed, the responses may come from nodes that are no longer replicas.
@@ -144,10 +144,10 @@ final class ListCoordination {
                 });
     }
 
-    private Future<ListTally.Part> ask(KeysRequest question, Layout asOf) {
+    private Future<ListTally.Part> ask(KeysRequest keysRequest, Layout asOf) {
         List<String> order = cluster.order().apply(asOf);
         ListFanOut asking = new ListFanOut(
-                question, request.deadlineNanos(), asOf, order, required, settings, ports, shared.hedgeDelay());
+                keysRequest, request.deadlineNanos(), asOf, order, required, settings, ports, shared.hedgeDelay());
         if (request.partial()) {
             asking.allowPartial(() -> incomplete = true);
         }

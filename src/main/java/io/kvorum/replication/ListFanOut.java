@@ -21,7 +21,7 @@ final class ListFanOut {
     /** How often a list checks whether the members that it waits for have been marked down. */
     private static final long LOOK_MILLIS = 100;
 
-    private final KeysRequest question;
+    private final KeysRequest request;
     private final long deadlineNanos;
     private final long silentFromNanos;
     private final Layout layout;
@@ -49,7 +49,7 @@ final class ListFanOut {
      * @param required the number of replicas of each key that must respond
      */
     ListFanOut(
-            KeysRequest question,
+            KeysRequest request,
             long deadlineNanos,
             Layout layout,
             List<String> order,
@@ -57,7 +57,7 @@ final class ListFanOut {
             ReplicationSettings settings,
             ReplicationPorts ports,
             HedgeDelay hedgeDelay) {
-        this.question = question;
+        this.request = request;
         this.deadlineNanos = deadlineNanos;
         this.silentFromNanos = ports.nanosIn(settings.busy().silenceMillis());
         this.layout = layout;
@@ -104,7 +104,7 @@ final class ListFanOut {
         String node = order.get(asked++);
         silent.add(node);
         long since = ports.clock().nanoTime();
-        ports.replicas().keys(node, question, deadlineNanos).onComplete(ended -> {
+        ports.replicas().keys(node, request, deadlineNanos).onComplete(ended -> {
             silent.remove(node);
             if (ended.succeeded()) {
                 if (!node.equals(settings.self())) {

@@ -130,14 +130,14 @@ final class ListTally {
 
     /** The smallest last key among the nodes that have more keys; null if no node has more. */
     private String upTo() {
-        String least = null;
+        String min = null;
         for (Source source : sources.values()) {
             String last = source.said.page().upTo();
-            if (last != null && isWithin(last, least)) {
-                least = last;
+            if (last != null && isWithin(last, min)) {
+                min = last;
             }
         }
-        return least;
+        return min;
     }
 
     private static boolean isWithin(String key, String upTo) {
@@ -145,14 +145,14 @@ final class ListTally {
     }
 
     private String nextKey() {
-        String least = null;
+        String min = null;
         for (Source source : sources.values()) {
             ListedKey next = source.next();
-            if (next != null && isWithin(next.key(), least)) {
-                least = next.key();
+            if (next != null && isWithin(next.key(), min)) {
+                min = next.key();
             }
         }
-        return least;
+        return min;
     }
 
     private static boolean isAt(Source source, String key) {

@@ -20,8 +20,7 @@ public final class ReadRepair {
      */
     public boolean isWorthwhile(Record mergedOrNull) {
         return mergedOrNull != null
-                && !settings.retention()
-                        .isForgettable(mergedOrNull, ports.clock().wallMillis());
+                && !settings.retention().isPurgeable(mergedOrNull, ports.clock().wallMillis());
     }
 
     /**

@@ -55,7 +55,7 @@ public interface ReplicationListener {
     void cleanedUp(long records);
 
     /** A local record was purged, because all its values had expired and nothing that it replaced can come back. */
-    void forgotten();
+    void expiredRecordPurged();
 
     /** The given number of tombstones had been kept long enough, and were purged from all members. */
     void purged(int tombstones);

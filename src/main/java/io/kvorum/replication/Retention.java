@@ -23,13 +23,13 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     /**
      * The latest time that has passed on every node's clock. A record that was needed only until then can be purged.
      */
-    public long forgettableMillis(long wallMillis) {
+    public long purgeableMillis(long wallMillis) {
         return wallMillis - maxSkewMillis;
     }
 
     /** Whether no node needs the record any more, so that it can be purged. */
-    public boolean isForgettable(Record record, long wallMillis) {
-        return record.versioned().neededUntilMillis() <= forgettableMillis(wallMillis);
+    public boolean isPurgeable(Record record, long wallMillis) {
+        return record.versioned().neededUntilMillis() <= purgeableMillis(wallMillis);
     }
 
     /** The maximum promise floor at this time. Every write that this node began below it has passed its deadline. */
@@ -78,10 +78,7 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     }
 
     private boolean holdsValue(Record record, long wallMillis) {
-        return !record.versioned()
-                .shownAt(forgettableMillis(wallMillis))
-                .values()
-                .isEmpty();
+        return !record.versioned().shownAt(purgeableMillis(wallMillis)).values().isEmpty();
     }
 
     /**

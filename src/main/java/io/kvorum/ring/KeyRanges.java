@@ -34,14 +34,14 @@ public final class KeyRanges {
     }
 
     /** The keys that are in at least the given number of sets. */
-    public static KeyRanges inAtLeast(int least, Collection<KeyRanges> sets) {
+    public static KeyRanges inAtLeast(int min, Collection<KeyRanges> sets) {
         long[] starts =
                 sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
-        return least == 0
+        return min == 0
                 ? ALL
                 : where(
                         starts,
-                        at -> sets.stream().filter(set -> set.contains(at)).count() >= least);
+                        at -> sets.stream().filter(set -> set.contains(at)).count() >= min);
     }
 
     /**

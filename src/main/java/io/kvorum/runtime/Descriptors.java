@@ -16,10 +16,10 @@ public final class Descriptors {
     }
 
     /** {@link Long#MAX_VALUE} where nothing bounds them, or the system does not tell. */
-    public static long most() {
-        long most = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+    public static long max() {
+        long max = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
                 : 0;
-        return most > 0 ? most : Long.MAX_VALUE;
+        return max > 0 ? max : Long.MAX_VALUE;
     }
 }

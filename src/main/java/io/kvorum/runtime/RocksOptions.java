@@ -108,7 +108,7 @@ final class RocksOptions implements AutoCloseable {
                 // The default moves ascending records down first, and leaves the index rows in the first level.
                 .setCompactionPriority(CompactionPriority.OldestSmallestSeqFirst)
                 .setMaxCompactionBytes(compactionBytes)
-                .setMaxOpenFiles(Descriptors.ofTable(Descriptors.most()))
+                .setMaxOpenFiles(Descriptors.ofTable(Descriptors.max()))
                 // An fsync of the log must not queue behind a whole file.
                 .setBytesPerSync(1 << 20)
                 // Preallocation would take room that nobody has reserved.

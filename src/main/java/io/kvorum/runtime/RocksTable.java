@@ -385,11 +385,11 @@ final class RocksTable implements Table {
     TableUsage usage() throws IOException {
         long files = property("live-sst-files-size");
         long buffers = property("cur-size-all-mem-tables");
-        long most = RocksOptions.WRITE_BUFFERS * options.bufferBytes + options.compactionBytes;
+        long maxBytes = RocksOptions.WRITE_BUFFERS * options.bufferBytes + options.compactionBytes;
         boolean isWorking = property("num-running-compactions") + property("num-running-flushes") > 0;
         return new TableUsage(
                 files + buffers,
-                MIN_WORKING_BYTES + Math.min(files + buffers, most),
+                MIN_WORKING_BYTES + Math.min(files + buffers, maxBytes),
                 isWorking ? Math.max(0, RocksTables.bytes(directory) - files) : 0,
                 property("estimate-pending-compaction-bytes"),
                 buffers + property("block-cache-usage"));

@@ -161,7 +161,7 @@ final class QuorumMutants {
             Mutant.of("value-purged", "An old value is removed like a tombstone.")
                     .in(
                             "replication/purge/TombstoneGuard.java",
-                            "(!held.hasValueAt(retention.forgettableMillis(now))\n",
+                            "(!held.hasValueAt(retention.purgeableMillis(now))\n",
                             "(held.length() > 0\n")
                     .caughtByTest("node.StorageVerticleTest", KEEPS_TOMBSTONES),
             Mutant.of("old-record-redelivered", "A record is delivered although its tombstone may be gone.")

@@ -14,7 +14,7 @@ final class ReservedPurgeMutants {
             Mutant.of("value-dropped-by-own-clock", "A replica drops a value that has expired by its own clock alone.")
                     .in(
                             "replication/purge/ExpiredValueSweep.java",
-                            "retention.forgettableMillis(ports.clock().wallMillis())",
+                            "retention.purgeableMillis(ports.clock().wallMillis())",
                             "ports.clock().wallMillis()")
                     .caughtByTest(
                             SCHEDULES + "expired_value_goes_while_a_replica_is_down_and_the_rest_when_it_is_back",

@@ -71,7 +71,7 @@ public final class RecordedEvents implements ReplicationListener {
     }
 
     @Override
-    public void forgotten() {
+    public void expiredRecordPurged() {
         events.add("forgotten");
     }
 

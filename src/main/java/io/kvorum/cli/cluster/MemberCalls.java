@@ -81,7 +81,7 @@ final class MemberCalls {
      * By address, the answers that came. Asks the servers too: from here a member may have another address than the others know it by,
      * as one in a container has.
      */
-    Future<Map<String, JsonObject>> askAll(Function<RawClient, Future<JsonObject>> question) {
+    Future<Map<String, JsonObject>> askAll(Function<RawClient, Future<JsonObject>> call) {
         Set<String> addresses = new LinkedHashSet<>(servers.endpoints());
         for (Object member : list.getJsonArray("nodes", new JsonArray())) {
             addresses.add(((JsonObject) member).getString("address"));
@@ -90,7 +90,7 @@ final class MemberCalls {
         List<Future<?>> calls = new ArrayList<>();
         failures.clear();
         for (String address : addresses) {
-            calls.add(question.apply(client(address))
+            calls.add(call.apply(client(address))
                     .onSuccess(answer -> answers.put(address, answer))
                     .onFailure(failure -> failures.put(address, failure))
                     .otherwiseEmpty());

@@ -62,10 +62,10 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Asks one question about keys and waits for the answer. */
-    protected final <T> T askKv(Function<KvClient, Future<T>> question) {
+    protected final <T> T askKv(Function<KvClient, Future<T>> call) {
         return ask(
                 target.options(console),
-                (session, options) -> session.await(question.apply(KvClient.http(session.vertx(), options))));
+                (session, options) -> session.await(call.apply(KvClient.http(session.vertx(), options))));
     }
 
     /** Puts as many questions about keys as it takes. */
@@ -77,10 +77,10 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Asks one of the other routes and waits for the answer. */
-    protected final <T> T askRaw(Function<RawClient, Future<T>> question) {
+    protected final <T> T askRaw(Function<RawClient, Future<T>> call) {
         return ask(
                 target.options(console),
-                (session, options) -> session.await(question.apply(RawClient.http(session.vertx(), options))));
+                (session, options) -> session.await(call.apply(RawClient.http(session.vertx(), options))));
     }
 
     /** Moves many keys. */

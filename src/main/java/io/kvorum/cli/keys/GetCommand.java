@@ -123,9 +123,9 @@ public final class GetCommand extends ClientCommand {
             }
             return options;
         }
-        Duration most = DurationOption.read(getSpec.commandLine(), "--wait", wait, TimeUnit.SECONDS);
+        Duration maxWait = DurationOption.read(getSpec.commandLine(), "--wait", wait, TimeUnit.SECONDS);
         try {
-            return options.waitForChange(known, most);
+            return options.waitForChange(known, maxWait);
         } catch (IllegalArgumentException e) {
             throw usage("--if-none-match must be an ETag as printed by \"kvorum get -o etag\", got \"" + known + "\"");
         }

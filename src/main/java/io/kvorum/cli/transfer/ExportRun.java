@@ -49,8 +49,8 @@ public final class ExportRun {
     }
 
     /** Asks the cluster something else, with the same retries as for a page. */
-    public <T> T ask(Supplier<T> question) {
-        return patience.ask(() -> question, question);
+    public <T> T ask(Supplier<T> call) {
+        return patience.ask(() -> call, call);
     }
 
     /** The first key that begins with this prefix; null when there is none. */

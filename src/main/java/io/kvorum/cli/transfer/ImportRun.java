@@ -225,7 +225,7 @@ public final class ImportRun {
             if (item instanceof Item.Refused bad) {
                 refuse(bad);
             } else if (item instanceof Item.Entry whole) {
-                Item.Entry entry = withoutEnded(whole);
+                Item.Entry entry = withoutExpired(whole);
                 if (entry.puts().isEmpty()) {
                     expired++;
                     continue;
@@ -242,7 +242,7 @@ public final class ImportRun {
         return batch;
     }
 
-    private Item.Entry withoutEnded(Item.Entry entry) {
+    private Item.Entry withoutExpired(Item.Entry entry) {
         long now = clock.wallMillis();
         List<String> puts = entry.puts().stream()
                 .filter(put -> !EntryForm.hasExpired(put, now))

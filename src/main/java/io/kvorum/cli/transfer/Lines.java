@@ -11,7 +11,7 @@ final class Lines implements Closeable {
     private static final int MAX_BYTES = 256 << 20;
 
     private final InputStream in;
-    private final int most;
+    private final int max;
     private final byte[] buffer = new byte[64 * 1024];
     private int at;
     private int end;
@@ -22,9 +22,9 @@ final class Lines implements Closeable {
         this(in, MAX_BYTES);
     }
 
-    Lines(InputStream in, int most) {
+    Lines(InputStream in, int max) {
         this.in = in;
-        this.most = most;
+        this.max = max;
     }
 
     /** The next line without its end; null after the last. One that is too long comes cut short. */
@@ -38,7 +38,7 @@ final class Lines implements Closeable {
             while (at < end && buffer[at] != '\n') {
                 at++;
             }
-            line.write(buffer, from, Math.min(at - from, most + 1 - line.size()));
+            line.write(buffer, from, Math.min(at - from, max + 1 - line.size()));
             if (at < end) {
                 at++;
                 whole = true;
@@ -70,7 +70,7 @@ final class Lines implements Closeable {
     }
 
     boolean tooLong(byte[] line) {
-        return line.length > most;
+        return line.length > max;
     }
 
     @Override

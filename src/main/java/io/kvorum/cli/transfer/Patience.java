@@ -28,7 +28,7 @@ final class Patience {
     }
 
     /** Asks until there is an answer. What is asked must do no harm when it is asked twice. */
-    <T> T ask(Supplier<Supplier<T>> question, Supplier<T> first) {
+    <T> T ask(Supplier<Supplier<T>> call, Supplier<T> first) {
         Supplier<T> answer = first;
         while (true) {
             try {
@@ -41,7 +41,7 @@ final class Patience {
                 if (!answered || !rested(e.detail())) {
                     throw e;
                 }
-                answer = question.get();
+                answer = call.get();
             }
         }
     }

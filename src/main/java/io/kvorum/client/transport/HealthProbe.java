@@ -52,11 +52,11 @@ final class HealthProbe {
 
     /** Sends a probe. Fails if connecting, or then waiting for the response, takes longer than {@code millis}. */
     Future<Report> send(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
-        RequestOptions question =
+        RequestOptions requestOptions =
                 endpoint.newRequest().setURI(endpoint.prefix() + PATH).setConnectTimeout(millis);
         // The request is opened inside compose, because a closed client throws.
         return Future.succeededFuture()
-                .compose(now -> connect.apply(question))
+                .compose(now -> connect.apply(requestOptions))
                 .compose(request -> sendOn(request, endpoint, millis));
     }
 

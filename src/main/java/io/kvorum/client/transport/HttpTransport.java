@@ -439,7 +439,7 @@ public final class HttpTransport {
 
     private Future<?> hearAt(Endpoint endpoint, SocketAddress address) {
         return probe.send(
-                question -> longHttp.request(question.setServer(address)),
+                requestOptions -> longHttp.request(requestOptions.setServer(address)),
                 endpoint,
                 options.connectTimeout().toMillis());
     }
@@ -459,30 +459,32 @@ public final class HttpTransport {
     }
 
     /** Opens a request to one endpoint. The result completes once the request has a connection. */
-    Future<HttpClientRequest> request(Endpoint endpoint, RequestOptions question) {
+    Future<HttpClientRequest> request(Endpoint endpoint, RequestOptions requestOptions) {
         // Failures also reach the response's future. Without this handler, Vert.x logs every abandoned attempt as an
         // error.
-        return request(connector, endpoint, question).map(request -> request.exceptionHandler(toldElsewhere -> {}));
+        return request(connector, endpoint, requestOptions)
+                .map(request -> request.exceptionHandler(toldElsewhere -> {}));
     }
 
     /** Like {@link #request}, but uses the pool for watches and long polls. */
-    public Future<HttpClientRequest> longRequest(Endpoint endpoint, RequestOptions question) {
-        return request(longConnector, endpoint, question).map(request -> {
-            if (question.getServer() instanceof SocketAddress address) {
+    public Future<HttpClientRequest> longRequest(Endpoint endpoint, RequestOptions requestOptions) {
+        return request(longConnector, endpoint, requestOptions).map(request -> {
+            if (requestOptions.getServer() instanceof SocketAddress address) {
                 oldAddresses.add(endpoint, address, request.connection());
             }
             return request.exceptionHandler(toldElsewhere -> {});
         });
     }
 
-    private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions question) {
-        Future<HttpClientRequest> connected = pool.request(question);
+    private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions requestOptions) {
+        Future<HttpClientRequest> connected = pool.request(requestOptions);
         if (!endpoint.ssl() || !ClientTls.mayShowCertificate(options.credentials())) {
             return connected;
         }
         return connected.compose(request -> admitted.contains(request.connection())
                 ? connected
-                : admit(endpoint, request, question.getConnectTimeout()).compose(taken -> pool.request(question)));
+                : admit(endpoint, request, requestOptions.getConnectTimeout())
+                        .compose(taken -> pool.request(requestOptions)));
     }
 
     /**

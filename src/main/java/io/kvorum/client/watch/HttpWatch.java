@@ -98,7 +98,7 @@ public final class HttpWatch implements WatchTransport.Connection {
         } else if (stream != null) {
             read();
         } else {
-            open(question());
+            open(requestOptions());
         }
         return next.future();
     }
@@ -118,8 +118,8 @@ public final class HttpWatch implements WatchTransport.Connection {
      *
      * @throws RejectedException if the key cannot be encoded in UTF-8
      */
-    private RequestOptions question() {
-        RequestOptions question = endpoint.newRequest()
+    private RequestOptions requestOptions() {
+        RequestOptions requestOptions = endpoint.newRequest()
                 .setConnectTimeout(transport.options().timeout().toMillis())
                 // A node treats a client that explicitly accepts an event stream as a browser, and sends it refusals as
                 // events.
@@ -127,7 +127,7 @@ public final class HttpWatch implements WatchTransport.Connection {
         StringBuilder uri = new StringBuilder(endpoint.prefix()).append("/kv");
         if (options.exact()) {
             uri.append('/').append(Keys.encode(options.prefix())).append('?');
-            question.putHeader(KeyChecksum.HEADER, KeyChecksum.of(options.prefix()));
+            requestOptions.putHeader(KeyChecksum.HEADER, KeyChecksum.of(options.prefix()));
         } else {
             uri.append('?').append(RequestFields.PREFIX.name()).append('=');
             uri.append(Keys.encodeAny(options.prefix())).append('&');
@@ -137,17 +137,17 @@ public final class HttpWatch implements WatchTransport.Connection {
             uri.append('&').append(RequestFields.VALUES.name()).append("=true");
         }
         if (options.since() != null) {
-            question.putHeader("Last-Event-ID", options.since());
+            requestOptions.putHeader("Last-Event-ID", options.since());
         } else if (options.state()) {
             uri.append('&').append(RequestFields.STATE.name()).append("=true");
         }
-        return question.setURI(uri.toString());
+        return requestOptions.setURI(uri.toString());
     }
 
-    private void open(RequestOptions question) {
+    private void open(RequestOptions requestOptions) {
         expectWithin(transport.options().timeout());
         if (!transport.authorization().isStale()) {
-            send(question);
+            send(requestOptions);
             return;
         }
         Context context = transport.vertx().getOrCreateContext();
@@ -158,23 +158,23 @@ public final class HttpWatch implements WatchTransport.Connection {
                     if (renewed.failed()) {
                         finish(WatchAnswers.passing(renewed.cause().getMessage(), null));
                     } else if (end == null) {
-                        send(question);
+                        send(requestOptions);
                     }
                 }));
         transport.authorization().renew(renewal);
     }
 
-    private void send(RequestOptions question) {
+    private void send(RequestOptions requestOptions) {
         Context context = transport.vertx().getOrCreateContext();
         healthCheck = transport
                 .healthChecks()
                 .watch(endpoint, why -> context.runOnContext(back -> finish(passing(why, null))));
         String authorization = transport.authorization().header();
         if (authorization != null) {
-            question.putHeader("Authorization", authorization);
+            requestOptions.putHeader("Authorization", authorization);
         }
         Future.succeededFuture()
-                .compose(now -> transport.longRequest(endpoint, question))
+                .compose(now -> transport.longRequest(endpoint, requestOptions))
                 .onComplete(this::connected, this::unreachable);
     }
 

@@ -59,8 +59,8 @@ public final class ClusterRoutes {
     }
 
     /** Creates a handler that sends a message to the coordinator and returns the response as JSON. */
-    public <A> ApiHandler show(BusMessage<A> question, Function<A, byte[]> writer) {
-        return exchange -> show(exchange, question, writer);
+    public <A> ApiHandler show(BusMessage<A> message, Function<A, byte[]> writer) {
+        return exchange -> show(exchange, message, writer);
     }
 
     public Future<Answer> owners(Exchange exchange) {
@@ -68,9 +68,9 @@ public final class ClusterRoutes {
         return show(exchange, new GetCluster(), view -> ClusterJson.owners(view, key));
     }
 
-    private <A> Future<Answer> show(Exchange exchange, BusMessage<A> question, Function<A, byte[]> writer) {
+    private <A> Future<Answer> show(Exchange exchange, BusMessage<A> message, Function<A, byte[]> writer) {
         check(exchange);
-        return ask(question).map(writer).map(Answer::json);
+        return ask(message).map(writer).map(Answer::json);
     }
 
     public Future<Answer> join(Exchange exchange) {
@@ -133,17 +133,16 @@ public final class ClusterRoutes {
                 .map(view -> Answer.json(LayoutJson.layout(view)));
     }
 
-    private Future<Answer> change(Exchange exchange, String event, Object member, BusMessage<ClusterView> question) {
-        return audited(exchange, event, "member", member, question).map(view -> Answer.json(ClusterJson.nodes(view)));
+    private Future<Answer> change(Exchange exchange, String event, Object member, BusMessage<ClusterView> message) {
+        return audited(exchange, event, "member", member, message).map(view -> Answer.json(ClusterJson.nodes(view)));
     }
 
     /**
      * Requests a change and records it in the audit trail. Failures are recorded too, because a change that timed out
      * may have been made.
      */
-    private <A> Future<A> audited(
-            Exchange exchange, String event, String name, Object subject, BusMessage<A> question) {
-        return ask(question)
+    private <A> Future<A> audited(Exchange exchange, String event, String name, Object subject, BusMessage<A> message) {
+        return ask(message)
                 .andThen(done -> Audit.event(
                         event,
                         "from",
@@ -163,8 +162,8 @@ public final class ClusterRoutes {
         Accept.of(exchange).require(MediaType.JSON_NAME);
     }
 
-    private <A> Future<A> ask(BusMessage<A> question) {
-        return bus.ask(question, timeoutMillis);
+    private <A> Future<A> ask(BusMessage<A> message) {
+        return bus.ask(message, timeoutMillis);
     }
 
     private static Member member(String id, String address) {

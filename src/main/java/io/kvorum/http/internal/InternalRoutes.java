@@ -106,7 +106,7 @@ public final class InternalRoutes {
         long deadline = gate.enter(exchange, route.mustName());
         return body(exchange, route, deadline)
                 .map(body -> answerer.reader().read(body, rules, deadline))
-                .compose(question -> {
+                .compose(message -> {
                     if (answerer.onlyOnce()) {
                         taken.take(exchange.header(CALL));
                     }
@@ -115,7 +115,7 @@ public final class InternalRoutes {
                     Future<Void> ready =
                             answerer.asItIs() ? gate.heard(exchange, deadline) : gate.caughtUp(exchange, deadline);
                     return ready.compose(known ->
-                            bus.ask(Gateway.unlessAbandoned(question, abandonment), exchange.waitMillis(deadline)));
+                            bus.ask(Gateway.unlessAbandoned(message, abandonment), exchange.waitMillis(deadline)));
                 })
                 .recover(failure -> Future.failedFuture(exchange.mayWrite() ? failure : RequestRules.ofRead(failure)))
                 // The layout may have changed while the response was prepared, and the caller must learn of that.

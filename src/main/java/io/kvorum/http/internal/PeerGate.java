@@ -249,13 +249,13 @@ public final class PeerGate {
      * Refuses a caller below the given level. The error code is one that the released build also knows, which then
      * treats this node as part of another cluster and shows the detail.
      */
-    private void requireLevel(Exchange exchange, int least) {
+    private void requireLevel(Exchange exchange, int min) {
         SpokenLevels said = SpokenLevels.parse(exchange.header(LEVEL));
-        if (said.speaks() < least) {
+        if (said.speaks() < min) {
             throw new KvorumException(
                     FailureCode.FOREIGN_CLUSTER,
-                    said.tooLittle(exchange.header(NODE), least, version),
-                    Map.of("level", least));
+                    said.tooLittle(exchange.header(NODE), min, version),
+                    Map.of("level", min));
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * on the server's event loop.
  */
 final class Handshakes {
-    private final int most;
+    private final int max;
     private final Function<Runnable, Future<?>> workers;
     private final Map<String, Set<Place>> bySource = new HashMap<>();
     /** The waiting steps by source, with the source whose turn is next first. */
@@ -31,12 +31,12 @@ final class Handshakes {
     private long begun;
 
     /**
-     * @param most the maximum number of concurrent handshakes
+     * @param max the maximum number of concurrent handshakes
      * @param steps the maximum number of steps handed to the workers at one time
      * @param workers runs a task on another thread, and completes its future on this thread
      */
-    Handshakes(int most, int steps, Function<Runnable, Future<?>> workers) {
-        this.most = most;
+    Handshakes(int max, int steps, Function<Runnable, Future<?>> workers) {
+        this.max = max;
         this.freeSteps = steps;
         this.workers = workers;
     }
@@ -48,7 +48,7 @@ final class Handshakes {
      * @param displaced runs if the new handshake later loses its slot in that way
      */
     Place begin(String source, Runnable displaced) {
-        if (underWay == most) {
+        if (underWay == max) {
             Place oldest = Collections.max(
                             bySource.values(),
                             Comparator.<Set<Place>>comparingInt(Set::size)

@@ -39,7 +39,7 @@ public final class ServerLoad {
     public ServerLoad(
             LimitsConfig config, boolean hasTable, int servers, LongSupplier bodyBytes, MeterRegistry meters) {
         this.servers = servers;
-        this.limits = ConnectionLimits.within(config.connections(), Descriptors.most(), hasTable);
+        this.limits = ConnectionLimits.within(config.connections(), Descriptors.max(), hasTable);
         this.admission = new Admission(config.inFlightRequests(), bodyBytes);
         this.followers = new FollowerLimit(config.followers());
         this.connectedFollowers = followers.part(

@@ -62,8 +62,8 @@ public final class TlsPort {
         this.scheduler = scheduler;
         this.trail = trail;
         // Handshakes may use half of the connections; the other half is for clients that are already connected.
-        int most = Math.max(1, Math.min(MAX_HANDSHAKES, load.limits().open() / 2) / load.servers());
-        this.handshakes = new Handshakes(most, STEPS, step -> apart(context, step));
+        int max = Math.max(1, Math.min(MAX_HANDSHAKES, load.limits().open() / 2) / load.servers());
+        this.handshakes = new Handshakes(max, STEPS, step -> apart(context, step));
         this.done = counter(meters, "ok");
         for (Refusal refusal : Refusal.values()) {
             refusals.put(refusal, counter(meters, refusal.name().toLowerCase(Locale.ROOT)));

@@ -216,7 +216,7 @@ public final class FastJson {
 
     private static int digits(long number) {
         int digits = 1;
-        for (long least = 10; digits < LONGEST_NUMBER && number >= least; least *= 10) {
+        for (long min = 10; digits < LONGEST_NUMBER && number >= min; min *= 10) {
             digits++;
         }
         return digits;

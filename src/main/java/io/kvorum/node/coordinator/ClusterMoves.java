@@ -145,7 +145,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
 
     @Override
     public Future<?> remove(Replicas.Held held) {
-        return storage.forget(held);
+        return storage.purgeExpired(held);
     }
 
     @Override

@@ -393,8 +393,8 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     @Override
-    public Future<Boolean> forget(Replicas.Held held) {
-        return ask(new StorageMessages.Forget(held.record().key(), held.digest()));
+    public Future<Boolean> purgeExpired(Replicas.Held held) {
+        return ask(new StorageMessages.PurgeExpired(held.record().key(), held.digest()));
     }
 
     @Override
@@ -454,7 +454,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                 .compose(page -> Future.all(page.records().stream()
                                 .filter(held -> !ReservedKeys.holdsPlainWrite(
                                         held.record().versioned()))
-                                .map(this::forget)
+                                .map(this::purgeExpired)
                                 .toList())
                         .map(page))
                 .onComplete((page, failure) -> {

@@ -166,7 +166,7 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
-    public void forgotten() {
+    public void expiredRecordPurged() {
         forgotten.increment();
     }
 

@@ -89,8 +89,8 @@ public record StoredState(
      */
     private static Levels readLevels(StateDirectory directory, KvorumConfig config, int build, int required)
             throws IOException {
-        Long most = config.cluster().maxLevel();
-        int held = most == null ? build : (int) Math.min(build, most);
+        Long max = config.cluster().maxLevel();
+        int held = max == null ? build : (int) Math.min(build, max);
         if (held < required) {
             LOG.warn(
                     "Ignoring cluster.maxLevel={}: this node is already at protocol level {}, and the level cannot be lowered",

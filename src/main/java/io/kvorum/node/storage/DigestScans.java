@@ -25,18 +25,18 @@ final class DigestScans {
     static final int MAX_SCANS = 8;
     static final long IDLE_MILLIS = 30_000;
 
-    private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+    private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Function<Selection, Walk> store;
-    private final int slicesPerQuestion;
+    private final int slicesPerRequest;
     private final Clock clock;
     private final Scheduler scheduler;
     private final Map<Long, Scan> scans = new HashMap<>();
     private long lastNumber;
 
-    DigestScans(Function<Selection, Walk> store, int slicesPerQuestion, Clock clock, Scheduler scheduler) {
+    DigestScans(Function<Selection, Walk> store, int slicesPerRequest, Clock clock, Scheduler scheduler) {
         this.store = store;
-        this.slicesPerQuestion = slicesPerQuestion;
+        this.slicesPerRequest = slicesPerRequest;
         this.clock = clock;
         this.scheduler = scheduler;
         // Start from the clock, so that a scan number from before a restart cannot refer to another node's scan.
@@ -108,13 +108,13 @@ final class DigestScans {
 
     /** Runs slices until one returns the digests. Yields null if the request uses up its budget first. */
     Future<long[]> advance(Consumer<Runnable> prefetch, Supplier<long[]> slice) {
-        return advance(prefetch, slice, slicesPerQuestion, clock.nanoTime());
+        return advance(prefetch, slice, slicesPerRequest, clock.nanoTime());
     }
 
     private Future<long[]> advance(Consumer<Runnable> prefetch, Supplier<long[]> slice, int slices, long sinceNanos) {
         return Future.<Void>future(warm -> prefetch.accept(warm::complete)).compose(warm -> {
             long[] digests = slice.get();
-            if (digests != null || slices == 1 || clock.nanoTime() - sinceNanos >= QUESTION_NANOS) {
+            if (digests != null || slices == 1 || clock.nanoTime() - sinceNanos >= REQUEST_NANOS) {
                 return Future.succeededFuture(digests);
             }
             // Yield with a timer, because an event loop runs queued tasks before it polls its sockets again.

@@ -26,7 +26,7 @@ record StorageDemand(List<String> keys, long bytes) {
      */
     static final StorageDemand NONE = new StorageDemand(List.of(), 0);
 
-    private static final int QUESTION_BYTES = 512;
+    private static final int MESSAGE_BYTES = 512;
     private static final int KEY_BYTES = 128;
 
     static StorageDemand of(BusMessage<?> message) {
@@ -87,7 +87,7 @@ record StorageDemand(List<String> keys, long bytes) {
 
     private static StorageDemand ofKey(String key, Value valueOrNull) {
         long valueBytes = valueOrNull == null ? 0 : valueOrNull.bytes().length;
-        return new StorageDemand(List.of(key), QUESTION_BYTES + KEY_BYTES + valueBytes);
+        return new StorageDemand(List.of(key), MESSAGE_BYTES + KEY_BYTES + valueBytes);
     }
 
     private static StorageDemand ofRecords(List<Record> records) {
@@ -100,6 +100,6 @@ record StorageDemand(List<String> keys, long bytes) {
 
     private static StorageDemand ofKeys(Stream<String> keys, long payloadBytes) {
         List<String> distinct = keys.distinct().toList();
-        return new StorageDemand(distinct, QUESTION_BYTES + (long) KEY_BYTES * distinct.size() + payloadBytes);
+        return new StorageDemand(distinct, MESSAGE_BYTES + (long) KEY_BYTES * distinct.size() + payloadBytes);
     }
 }

@@ -207,8 +207,8 @@ public final class StorageService {
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(
-                        StorageMessages.Forget.class,
-                        forget -> Future.succeededFuture(engine.remove(forget.key(), forget.digest())))
+                        StorageMessages.PurgeExpired.class,
+                        purge -> Future.succeededFuture(engine.remove(purge.key(), purge.digest())))
                 .on(StorageMessages.Purge.class, purge -> old.purge(purge.request()))
                 .on(StorageMessages.PurgeReserved.class, purge -> reservedRecords.purge(purge.request()))
                 .on(StorageMessages.DropExpiredValues.class, this::dropExpiredValues)

@@ -39,8 +39,8 @@ public final class ExpiredRecordPurge {
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
-    private final LongFunction<RecordWalk> ended;
-    private final Function<Replicas.Held, Future<Boolean>> forget;
+    private final LongFunction<RecordWalk> expired;
+    private final Function<Replicas.Held, Future<Boolean>> purge;
     private final Supplier<Layout> layout;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
@@ -49,20 +49,20 @@ public final class ExpiredRecordPurge {
     /**
      * Creates the service, which does nothing before {@link #start}.
      *
-     * @param ended scans this node's records that are no longer needed at a given time, in milliseconds since 1970
-     * @param forget removes a record from this node's storage unless it has changed, and yields whether it did
+     * @param expired scans this node's records that are no longer needed at a given time, in milliseconds since 1970
+     * @param purge removes a record from this node's storage unless it has changed, and yields whether it did
      * @param layout the current layout
      */
     public ExpiredRecordPurge(
             ReplicationSettings settings,
             ReplicationPorts ports,
-            LongFunction<RecordWalk> ended,
-            Function<Replicas.Held, Future<Boolean>> forget,
+            LongFunction<RecordWalk> expired,
+            Function<Replicas.Held, Future<Boolean>> purge,
             Supplier<Layout> layout) {
         this.settings = settings;
         this.ports = ports;
-        this.ended = ended;
-        this.forget = forget;
+        this.expired = expired;
+        this.purge = purge;
         this.layout = layout;
     }
 
@@ -91,8 +91,8 @@ public final class ExpiredRecordPurge {
             start();
             return;
         }
-        long until = settings.retention().forgettableMillis(ports.clock().wallMillis());
-        walk = new PacedWalk(ports, ended.apply(until), new Visit(layout.get()));
+        long until = settings.retention().purgeableMillis(ports.clock().wallMillis());
+        walk = new PacedWalk(ports, expired.apply(until), new Visit(layout.get()));
         walk.start();
     }
 
@@ -149,10 +149,10 @@ public final class ExpiredRecordPurge {
             RepairPlan plan = tally.repairPlan();
             if (plan.merged() == null
                     || settings.retention()
-                            .isForgettable(plan.merged(), ports.clock().wallMillis())) {
-                return forget.apply(own).onSuccess(gone -> {
+                            .isPurgeable(plan.merged(), ports.clock().wallMillis())) {
+                return purge.apply(own).onSuccess(gone -> {
                     if (gone) {
-                        ports.listener().forgotten();
+                        ports.listener().expiredRecordPurged();
                     }
                 });
             }

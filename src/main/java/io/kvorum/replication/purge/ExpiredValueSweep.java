@@ -66,7 +66,7 @@ final class ExpiredValueSweep {
             start();
             return;
         }
-        long until = retention.forgettableMillis(ports.clock().wallMillis()) - delayMillis;
+        long until = retention.purgeableMillis(ports.clock().wallMillis()) - delayMillis;
         storage.dropExpiredValues(kind, until, from).onComplete((cursor, failure) -> {
             if (failure != null || cursor == null) {
                 start();

@@ -22,7 +22,7 @@ public interface PurgeStorage {
     Future<Boolean> remove(Replicas.Held held);
 
     /** Removes an expired record that is no longer needed, unless it has changed. Yields whether it was removed. */
-    Future<Boolean> forget(Replicas.Held held);
+    Future<Boolean> purgeExpired(Replicas.Held held);
 
     /** Removes tombstones, or says whether they may be removed. */
     Future<List<Boolean>> purge(PurgeRequest request);

@@ -77,7 +77,11 @@ public final class Purges implements Subsystem {
                 oldFiles.statuses()::verifyAndInheritAge,
                 membership::layout);
         expiredRecordPurge = new ExpiredRecordPurge(
-                settings, ports, until -> storage.expired(Expired.RECORDS, until), storage::forget, membership::layout);
+                settings,
+                ports,
+                until -> storage.expired(Expired.RECORDS, until),
+                storage::purgeExpired,
+                membership::layout);
         earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
         reservedKeys = new ReservedKeyPurge(settings, ports, host, oldFiles);
         sweeps = sweeps(settings.retention(), ports);

@@ -93,7 +93,7 @@ final class ReservedKeyPurge {
 
     private void begin() {
         // A member whose clock is behind by the maximum skew must still accept the floor.
-        long behind = settings.retention().forgettableMillis(ports.clock().wallMillis());
+        long behind = settings.retention().purgeableMillis(ports.clock().wallMillis());
 
         long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
         walk = new PacedWalk(ports, host.storage().expired(Expired.RESERVED_KEYS, since), new Visit(membership.ring()));

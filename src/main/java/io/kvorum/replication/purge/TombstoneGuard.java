@@ -75,7 +75,7 @@ public final class TombstoneGuard {
             if (now - state.latest().millis() > retention.timelyMillis()
                     && state.shownAt(Expiry.NEVER_MILLIS - 1).values().isEmpty()) {
                 StoredRecord before = engine.find(record.key());
-                if (before != null && before.hasValueAt(retention.forgettableMillis(now))) {
+                if (before != null && before.hasValueAt(retention.purgeableMillis(now))) {
                     replacedLate.note(record.key());
                 }
             }
@@ -242,7 +242,7 @@ public final class TombstoneGuard {
                 && isWitnessed(tombstone.key(), tombstone.millis())
                 && !engine.appender().isPending(tombstone.key())
                 && (held == null
-                        || (!held.hasValueAt(retention.forgettableMillis(now))
+                        || (!held.hasValueAt(retention.purgeableMillis(now))
                                 && isOldEnough(tombstone.key(), held.timestamp().millis())
                                 && held.digest().equals(tombstone.digest())));
     }

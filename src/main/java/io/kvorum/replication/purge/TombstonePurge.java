@@ -166,18 +166,18 @@ public final class TombstonePurge {
         @Override
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
             long now = ports.clock().wallMillis();
-            List<Tombstone> ended = records.stream()
+            List<Tombstone> expired = records.stream()
                     .filter(held -> retention.hasExpired(held.record(), now))
                     .map(held -> new Tombstone(
                             held.record().key(),
                             held.digest(),
                             held.record().versioned().latest().millis()))
                     .toList();
-            if (ended.isEmpty()) {
+            if (expired.isEmpty()) {
                 return Future.succeededFuture();
             }
-            return permit.whenGranted(part, () -> askAll(new PurgeRequest(ended, false), part)
-                    .compose(answers -> remove(answers.agreed(ended), part)));
+            return permit.whenGranted(part, () -> askAll(new PurgeRequest(expired, false), part)
+                    .compose(answers -> remove(answers.agreed(expired), part)));
         }
 
         private Future<?> remove(List<Tombstone> agreed, PacedWalk.Part part) {

@@ -260,7 +260,7 @@ final class Quarantine implements PacedWalk.Visitor {
         }
 
         private List<Sibling> unexpired(Versioned state) {
-            long expired = settings.retention().forgettableMillis(ports.clock().wallMillis());
+            long expired = settings.retention().purgeableMillis(ports.clock().wallMillis());
             return (ports.clock().isConfirmed() ? state.shownAt(expired) : state).values();
         }
 

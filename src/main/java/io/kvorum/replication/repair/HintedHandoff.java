@@ -166,8 +166,8 @@ public final class HintedHandoff implements Hints {
         }
 
         private int maxRecords() {
-            int most = settings.maxHints();
-            return node.equals(settings.self()) ? Math.max(OWN_RECORDS, most) : most;
+            int max = settings.maxHints();
+            return node.equals(settings.self()) ? Math.max(OWN_RECORDS, max) : max;
         }
 
         private void put(Record record) {
@@ -187,15 +187,15 @@ public final class HintedHandoff implements Hints {
         private void drop(Record record) {
             remove(record);
             // Dropping a record that has expired, and that no replica needs, is no loss.
-            if (!isForgettable(record)) {
+            if (!isPurgeable(record)) {
                 ports.listener().hintDropped(node);
                 whenDropped.accept(node);
             }
         }
 
-        private boolean isForgettable(Record record) {
+        private boolean isPurgeable(Record record) {
             return ports.clock().isConfirmed()
-                    && settings.retention().isForgettable(record, ports.clock().wallMillis());
+                    && settings.retention().isPurgeable(record, ports.clock().wallMillis());
         }
 
         /**
@@ -203,7 +203,7 @@ public final class HintedHandoff implements Hints {
          * hints.
          */
         private void removeExpired() {
-            while (!records.isEmpty() && isForgettable(eldest())) {
+            while (!records.isEmpty() && isPurgeable(eldest())) {
                 remove(eldest());
             }
         }
@@ -216,7 +216,7 @@ public final class HintedHandoff implements Hints {
             if (!ports.clock().isConfirmed()) {
                 return;
             }
-            long until = settings.retention().forgettableMillis(ports.clock().wallMillis());
+            long until = settings.retention().purgeableMillis(ports.clock().wallMillis());
             List<Record> expired = records.values().stream()
                     .filter(record -> ReservedKeys.holdsExpiredValue(record.versioned(), until))
                     .toList();
@@ -258,7 +258,7 @@ public final class HintedHandoff implements Hints {
             long now = ports.clock().wallMillis();
             List<Future<Void>> calls = new ArrayList<>();
             for (Record record : round()) {
-                if (isForgettable(record)) {
+                if (isPurgeable(record)) {
                     remove(record);
                     continue;
                 }

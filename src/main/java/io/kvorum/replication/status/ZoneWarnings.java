@@ -77,9 +77,9 @@ public final class ZoneWarnings {
     }
 
     /** The zones that contain at least the given number of the nodes. */
-    private static Stream<String> holding(List<String> nodes, Map<String, String> zones, int least) {
+    private static Stream<String> holding(List<String> nodes, Map<String, String> zones, int min) {
         return FaultTolerance.countByZone(nodes, zones).entrySet().stream()
-                .filter(zone -> zone.getValue() >= least)
+                .filter(zone -> zone.getValue() >= min)
                 .map(Map.Entry::getKey);
     }
 }

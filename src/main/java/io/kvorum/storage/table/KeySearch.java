@@ -15,19 +15,19 @@ final class KeySearch {
 
     private final KeyTable table;
     private final Predicate<byte[]> wanted;
-    private final int most;
+    private final int max;
     private final TreeSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
     private int parts;
 
     /**
      * Starts a search.
      *
-     * @param most the maximum number of keys to find
+     * @param max the maximum number of keys to find
      */
-    KeySearch(KeyTable table, Predicate<byte[]> wanted, int most) {
+    KeySearch(KeyTable table, Predicate<byte[]> wanted, int max) {
         this.table = table;
         this.wanted = wanted;
-        this.most = most;
+        this.max = max;
     }
 
     /** Runs one step. Returns the keys after the last step, and null until then. */
@@ -45,7 +45,7 @@ final class KeySearch {
             return;
         }
         byte[] key = record.utf8();
-        boolean isFull = first.size() == most;
+        boolean isFull = first.size() == max;
         if (wanted.test(key)
                 && !(isFull && Arrays.compareUnsigned(key, first.last()) > 0)
                 && first.add(key)

@@ -13,7 +13,7 @@ final class OffHeapSlabs {
     private static final int LENGTH_BYTES = 5;
 
     private final int slabLength;
-    private final long most;
+    private final long max;
     private final ArrayDeque<ByteBuffer> spare = new ArrayDeque<>();
     private final byte[] head = new byte[LENGTH_BYTES];
     private ByteBuffer[] slabs = {};
@@ -26,16 +26,16 @@ final class OffHeapSlabs {
      */
     OffHeapSlabs(long bytes, int slabLength) {
         this.slabLength = slabLength;
-        most = bytes / slabLength;
+        max = bytes / slabLength;
     }
 
     /** Returns the total size of the maximum number of slabs. */
     long capacity() {
-        return most * slabLength;
+        return max * slabLength;
     }
 
     boolean hasRoom() {
-        return count < most;
+        return count < max;
     }
 
     /** Copies a slab off the heap. */

@@ -356,21 +356,21 @@ public final class Packer {
 
     private static int longest(byte[] key, Record record) {
         Versioned versioned = record.versioned();
-        long most = key.length
+        long maxBytes = key.length
                 + (4L + 2L * versioned.context().size()) * LONGEST_NUMBER
                 + versioned.attributes().fields().length;
         for (Sibling sibling : versioned.siblings()) {
-            most += 7L * LONGEST_NUMBER + sibling.attributes().fields().length;
+            maxBytes += 7L * LONGEST_NUMBER + sibling.attributes().fields().length;
             Value value = sibling.value();
             if (value != null) {
                 // UTF-8 takes at most three bytes for a char.
-                most += value.bytes().length
+                maxBytes += value.bytes().length
                         + (value.contentType() == null
                                 ? 0
                                 : 3L * value.contentType().length());
             }
         }
-        return Math.toIntExact(most);
+        return Math.toIntExact(maxBytes);
     }
 
     private static final class Writer {

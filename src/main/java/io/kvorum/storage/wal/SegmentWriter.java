@@ -164,12 +164,12 @@ public final class SegmentWriter {
      * @param bytes the length of the batch's record lines
      */
     boolean canOverwrite(long bytes) {
-        long most = bytes + COMMIT_LINE_BYTES;
+        long maxBytes = bytes + COMMIT_LINE_BYTES;
         return broken == null
                 && settings.fsync() == FsyncPolicy.ALWAYS
                 && file.canOverwrite()
-                && most <= DiskFile.MAX_OVERWRITTEN
-                && offset + most <= Math.min(fileEnd, fullAt);
+                && maxBytes <= DiskFile.MAX_OVERWRITTEN
+                && offset + maxBytes <= Math.min(fileEnd, fullAt);
     }
 
     /**

@@ -116,7 +116,7 @@ class ReservedConnectionsTest {
     @Test
     void reserved_connections_are_bounded_too() {
         full(LONG);
-        int reserved = ConnectionLimits.within(1, Descriptors.most(), false).reserved();
+        int reserved = ConnectionLimits.within(1, Descriptors.max(), false).reserved();
         List<RawHttp> silent = new ArrayList<>();
         for (int i = 0; i < reserved; i++) {
             silent.add(api.connect());

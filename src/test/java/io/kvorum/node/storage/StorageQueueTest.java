@@ -32,11 +32,11 @@ class StorageQueueTest {
     private final StorageQueue queue =
             new StorageQueue(this::answer, prefetcher, Runnable::run, clock, MAX_BYTES, MAX_WAIT_MILLIS);
 
-    private Future<?> answer(BusMessage<?> question) {
-        if (question instanceof StorageMessages.Forget) {
+    private Future<?> answer(BusMessage<?> message) {
+        if (message instanceof StorageMessages.PurgeExpired) {
             throw new IllegalStateException("broken");
         }
-        answered.add(question);
+        answered.add(message);
         return Future.succeededFuture();
     }
 
@@ -66,7 +66,7 @@ class StorageQueueTest {
 
     @Test
     void a_long_line_behind_a_failing_question_is_answered() {
-        Future<?> failing = queue.handle(new StorageMessages.Forget("hot", null));
+        Future<?> failing = queue.handle(new StorageMessages.PurgeExpired("hot", null));
         for (int i = 1; i <= 20_000; i++) {
             queue.handle(fetch("hot"));
             prefetches.get(i).run();

@@ -46,7 +46,7 @@ class ExpiredRecordPurgeTest {
                     new Retention(0, 0, SKEW, 0)),
             new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
             this::expired,
-            this::forget,
+            this::purge,
             () -> new Layout(ring, Rings.USUAL));
 
     private RecordWalk expired(long untilMillis) {
@@ -54,7 +54,7 @@ class ExpiredRecordPurgeTest {
                 nodes.walk(key -> own.get(key).versioned().neededUntilMillis() <= untilMillis, cursor);
     }
 
-    private Future<Boolean> forget(Replicas.Held held) {
+    private Future<Boolean> purge(Replicas.Held held) {
         return Future.succeededFuture(own.remove(held.record().key(), held.record()));
     }
 

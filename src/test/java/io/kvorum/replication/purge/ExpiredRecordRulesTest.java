@@ -80,7 +80,7 @@ class ExpiredRecordRulesTest {
                     }
                 }
                 case 4 -> now += random.nextInt(100);
-                default -> forget(one);
+                default -> purge(one);
             }
         }
 
@@ -129,7 +129,7 @@ class ExpiredRecordRulesTest {
             return all.subList(0, count);
         }
 
-        private void forget(int replica) {
+        private void purge(int replica) {
             if (held[replica].isEmpty()) {
                 return;
             }

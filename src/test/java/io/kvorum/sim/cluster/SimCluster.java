@@ -487,17 +487,17 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     /** What shows in no call between nodes: cleanup, values that are set aside, and the purge of a member that a move has left alone. */
-    void askedInside(SimNode node, BusMessage<?> question) {
-        if (question instanceof StorageMessages.Remove remove && hasHistory(remove.key())) {
+    void noteBusMessage(SimNode node, BusMessage<?> message) {
+        if (message instanceof StorageMessages.Remove remove && hasHistory(remove.key())) {
             history.handedOver(remove.key(), node.id(), node.process().replicasOf(remove.key()));
         }
-        if (question instanceof StorageMessages.SetAside aside) {
+        if (message instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
                     .values()
                     .forEach(value ->
                             history.setAside(record.key(), value.value().asText())));
         }
-        if (moves != null && question instanceof StorageMessages.Purge purge) {
+        if (moves != null && message instanceof StorageMessages.Purge purge) {
             PurgeRequest request = purge.request();
             request.tombstones().forEach(tombstone -> notePurge(tombstone.key(), tombstone.millis(), request.remove()));
         }

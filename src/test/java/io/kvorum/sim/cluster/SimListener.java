@@ -156,7 +156,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void forgotten() {
+    public void expiredRecordPurged() {
         saw("ended record removed");
     }
 

@@ -153,7 +153,7 @@ public final class SimNode {
         build = allowed(nextBuild);
         SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::broken);
-        bus.onQuestion(message -> cluster.askedInside(this, message));
+        bus.onMessage(message -> cluster.noteBusMessage(this, message));
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
         SimListener listener = new SimListener(
                 id,
@@ -308,9 +308,9 @@ public final class SimNode {
     }
 
     /** Hands a client's request to the process. */
-    public <A> void receive(BusMessage<A> question, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
+    public <A> void receive(BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
         SimProcess incarnation = process;
-        loop.run(() -> incarnation.receive(incarnation.request(question, timeoutMillis), answered, reset));
+        loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), answered, reset));
     }
 
     /** What the node itself has of a key, null when it never heard of it. */

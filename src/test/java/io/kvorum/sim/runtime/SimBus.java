@@ -16,7 +16,7 @@ import java.util.function.Function;
 public final class SimBus implements Bus {
     private final SimLoop loop;
     private final Consumer<Throwable> surprised;
-    private Consumer<BusMessage<?>> spy = question -> {};
+    private Consumer<BusMessage<?>> spy = message -> {};
     private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
     /** @param surprised told of failures that are no {@link KvorumException}, as the log would be */
@@ -35,7 +35,7 @@ public final class SimBus implements Bus {
     }
 
     /** Sets who sees each question. */
-    public void onQuestion(Consumer<BusMessage<?>> other) {
+    public void onMessage(Consumer<BusMessage<?>> other) {
         spy = other;
     }
 
@@ -44,19 +44,19 @@ public final class SimBus implements Bus {
     }
 
     @Override
-    public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
-        return ask(address, question, timeoutMillis, loop::later, loop::later);
+    public <A> Future<A> ask(String address, BusMessage<A> message, long timeoutMillis) {
+        return ask(address, message, timeoutMillis, loop::later, loop::later);
     }
 
     /** Asks by these ways for the question and for its answer. */
     @SuppressWarnings("unchecked")
     public <A> Future<A> ask(
             String address,
-            BusMessage<A> question,
+            BusMessage<A> message,
             long timeoutMillis,
             Consumer<Runnable> there,
             Consumer<Runnable> back) {
-        spy.accept(question);
+        spy.accept(message);
         Promise<A> answer = Promise.promise();
         Function<BusMessage<?>, Future<?>> handler = handlers.get(address);
         if (handler == null) {
@@ -68,7 +68,7 @@ public final class SimBus implements Bus {
                 Math.max(1, timeoutMillis),
                 () -> answer.tryFail(
                         new KvorumException(FailureCode.OUTCOME_UNKNOWN, "No answer from " + address + " in time")));
-        there.accept(() -> handled(handler, question)
+        there.accept(() -> handled(handler, message)
                 .onComplete(done -> back.accept(() -> {
                     timeout.cancel();
                     if (done.succeeded()) {
@@ -80,9 +80,9 @@ public final class SimBus implements Bus {
         return answer.future();
     }
 
-    private static Future<?> handled(Function<BusMessage<?>, Future<?>> handler, BusMessage<?> question) {
+    private static Future<?> handled(Function<BusMessage<?>, Future<?>> handler, BusMessage<?> message) {
         try {
-            return handler.apply(question);
+            return handler.apply(message);
         } catch (RuntimeException e) {
             return Future.failedFuture(e);
         }

@@ -73,7 +73,7 @@ record StatusTally(Report own, Map<String, Report> reports) {
      * {@link #absentMembers absent}.
      */
     VoterLists founding(boolean confirmed, Topology topology, Entropy entropy) {
-        long most = reports.values().stream()
+        long max = reports.values().stream()
                 .mapToLong(report -> report.lists().confirmations())
                 .max()
                 .orElse(0);
@@ -81,7 +81,7 @@ record StatusTally(Report own, Map<String, Report> reports) {
                 own.members().stream().map(id -> reports.get(id).voter()).toList();
         // The list has no next voters, so the first election calls off any running move.
         VoterList list = new VoterList(voters, topology.ringMembers().zones(), topology.layout(), List.of());
-        return VoterLists.founded(confirmed ? most + 1 : 0, list, entropy);
+        return VoterLists.founded(confirmed ? max + 1 : 0, list, entropy);
     }
 
     /**
