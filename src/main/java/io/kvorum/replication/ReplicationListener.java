@@ -75,6 +75,9 @@ public interface ReplicationListener {
      */
     default void checkingOldFiles(Set<String> awaited) {}
 
+    /** The check of old files waits for the operator, because these replicas lack what a former member held. */
+    default void cannotCheckOldFiles(Set<String> replicas) {}
+
     /**
      * The check of old files has ended.
      *

@@ -74,6 +74,12 @@ final class PurgeMutants {
             Mutant.of("one-witness-suffices", "A value is set aside although a replica that took it has lost its data.")
                     .in("replication/quarantine/PurgeEvidence.java", "witnesses >= witnessesNeeded", "witnesses > 0")
                     .caughtByTest(PURGE_SEEDS, "several disks must be rolled back beside a full node"),
+            Mutant.of("doubt-not-awaited", "One node on old files keeps purged values after an unfinished handover.")
+                    .in("replication/quarantine/PurgeEvidence.java", "unsure.isEmpty()", "true")
+                    .caughtByTest(
+                            ROLLBACK
+                                    + "node_waits_beside_a_handover_without_its_source_until_its_old_files_are_discarded",
+                            "a disk must be rolled back while a newcomer lacks a source"),
             Mutant.of("horizon-not-inherited", "A new or rebuilt node knows nothing of earlier purges.")
                     .in("replication/purge/TombstoneGuard.java", "engine.metadata().purgeFiles().inherit(horizon);", "")
                     .caughtByTest(PURGE_SEEDS, "a disk must be rolled back after the other machines were replaced"),

@@ -9,6 +9,8 @@ import io.kvorum.testing.Coverage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters that remove tombstones after a minute. {@link SeedTest} has the properties of {@code purge}. */
 class PurgeSimulationTest {
@@ -39,6 +41,14 @@ class PurgeSimulationTest {
 
         coverage.requireAll("values set aside", "old values kept in doubt");
         Stream.of(Rollback.Extent.values()).forEach(extent -> coverage.requireAll("rollback of " + extent));
+    }
+
+    /** A full member cannot finish taking over, its source is wiped or leaves, and then one disk goes back. */
+    @ParameterizedTest
+    @ValueSource(longs = {618400503, 618401211})
+    @Tag("long")
+    void old_files_wait_for_the_operator_after_an_unfinished_handover(long seed) {
+        Simulation.runPurging(seed, Tuning.draw(seed), null).coverage().requireAll("old files wait for the operator");
     }
 
     /** A replica leaves, and then both remaining disks with its write go back to before that write. */

@@ -373,7 +373,7 @@ final class Simulation {
         long started = cluster.time().nowNanos();
         cluster.log(() -> "all faults are over");
         boolean healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
-        if (!healed && confirmIfMoveLacksVoters()) {
+        if (!healed && (discardOldFilesInDoubt() || confirmIfMoveLacksVoters())) {
             healed = cluster.time().runUntil(this::isWhole, FaultPlayer.RECOVERS_WITHIN);
         }
         if (!healed) {
@@ -407,6 +407,19 @@ final class Simulation {
             cluster.coverage().count("confirmed");
             anyMember().process().request(new CoordinatorMessages.Confirm(), SimSettings.TIMEOUT_MILLIS);
         }
+    }
+
+    /** Follows the log of a node that cannot check its old files. That can only happen after a member has left. */
+    private boolean discardOldFilesInDoubt() {
+        List<SimNode> waiting = cluster.nodes().stream()
+                .filter(node -> cluster.hasAskedToGo() && node.awaitsOperator())
+                .toList();
+        for (SimNode node : waiting) {
+            node.kill();
+            node.wipe();
+            node.start();
+        }
+        return !waiting.isEmpty();
     }
 
     /** Only a majority can call a move off. If half of the members have lost their data during one, the manual has the operator confirm. */

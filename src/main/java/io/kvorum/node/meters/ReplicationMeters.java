@@ -203,6 +203,15 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
+    public void cannotCheckOldFiles(Set<String> replicas) {
+        LOG.error(
+                "Cannot tell whether some of this node's outdated values were deleted, because a former member never handed all"
+                        + " its data over to {}. To discard the values, move this node's data directory aside and restart the node."
+                        + " To keep them, although deleted keys may return, start it once with --set tombstones.keepSeconds=0",
+                ListFormat.format(replicas));
+    }
+
+    @Override
     public void checkedOldFiles(long keptInDoubt) {
         if (keptInDoubt == 0) {
             LOG.info("Finished checking for keys that were deleted while this node was offline");

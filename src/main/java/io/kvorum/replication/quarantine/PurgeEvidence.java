@@ -25,6 +25,7 @@ final class PurgeEvidence {
     private final List<PurgeHorizon> horizons = new ArrayList<>();
     private final List<Sibling> theirValues = new ArrayList<>();
     private final Set<String> awaited = new TreeSet<>();
+    private final Set<String> unsure = new TreeSet<>();
     private Versioned merged;
     private int witnesses;
 
@@ -34,6 +35,11 @@ final class PurgeEvidence {
         KEEP,
         /** The value may have been purged, but too many replicas have lost data for that ever to be decided. */
         KEEP_IN_DOUBT,
+        /**
+         * The value was either purged, or lost with a former member. No other member has lost data, so the purged value
+         * must not return, and only the operator can decide.
+         */
+        WAIT_FOR_OPERATOR,
         /** A replica that has not responded yet may hold the value. */
         WAIT,
         /**
@@ -66,6 +72,17 @@ final class PurgeEvidence {
     /** Adds a replica that has lost data, and cannot tell what it held. Its purge horizon is still valid. */
     void abstained(PurgeHorizon horizon) {
         horizons.add(horizon);
+    }
+
+    /** Adds a replica that has lost nothing, but cannot get what a former member held. */
+    void cannotTell(String node, PurgeHorizon horizon) {
+        unsure.add(node);
+        horizons.add(horizon);
+    }
+
+    /** The replicas that were added with {@link #cannotTell}. */
+    Set<String> unsure() {
+        return unsure;
     }
 
     /** Adds a replica's record without counting the replica as a witness, so a null record proves nothing. */
@@ -101,6 +118,9 @@ final class PurgeEvidence {
         if (horizons.stream().noneMatch(horizon -> horizon.covers(value, ownHorizon))) {
             return Verdict.KEEP;
         }
-        return witnesses >= witnessesNeeded ? Verdict.SET_ASIDE : Verdict.KEEP_IN_DOUBT;
+        if (witnesses >= witnessesNeeded) {
+            return Verdict.SET_ASIDE;
+        }
+        return unsure.isEmpty() ? Verdict.KEEP_IN_DOUBT : Verdict.WAIT_FOR_OPERATOR;
     }
 }

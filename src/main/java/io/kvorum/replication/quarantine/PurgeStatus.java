@@ -21,6 +21,8 @@ public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited
         COMPLETE,
         /** The node has lost nothing, and is receiving ranges that a change of members gave it. */
         RECEIVING,
+        /** The node has lost nothing and is receiving ranges, but a former holder of those ranges cannot hand them over. */
+        SOURCE_MISSING,
         /** The node has lost data, and is receiving its ranges again. */
         REBUILDING,
         /**

@@ -54,7 +54,10 @@ public final class PurgeStatuses {
         if (!incarnationMonitor.hasHeardAll()) {
             return State.UNVERIFIED;
         }
-        return isReceiving ? State.RECEIVING : State.COMPLETE;
+        if (!isReceiving) {
+            return State.COMPLETE;
+        }
+        return host.transfer().missesSource() ? State.SOURCE_MISSING : State.RECEIVING;
     }
 
     /** Yields the statuses of the other members by their ids, omitting members that reported none. Never fails. */

@@ -57,6 +57,7 @@ final class Quarantine implements PacedWalk.Visitor {
     private final Set<Record> saved = new HashSet<>();
 
     private Set<String> lastAwaited = Set.of();
+    private boolean awaitsOperator;
     private long keptInDoubt;
 
     Quarantine(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
@@ -110,6 +111,7 @@ final class Quarantine implements PacedWalk.Visitor {
                 return;
             }
             ring = members.membership().ring();
+            awaitsOperator = false;
             keptInDoubt = 0;
             walk = new PacedWalk(ports, host.storage()::walk, this);
             walk.start();
@@ -167,7 +169,7 @@ final class Quarantine implements PacedWalk.Visitor {
         members.membership().topology().memberIds().stream()
                 .filter(id -> !id.equals(settings.self()) && !ports.replicas().isUp(id))
                 .forEach(awaited::add);
-        if (!awaited.equals(lastAwaited)) {
+        if (!awaitsOperator && !awaited.equals(lastAwaited)) {
             lastAwaited = awaited;
             ports.listener().checkingOldFiles(awaited);
         }
@@ -302,16 +304,18 @@ final class Quarantine implements PacedWalk.Visitor {
                     evidence.abstained(horizon);
                     yield Future.succeededFuture();
                 }
-                case WITNESS ->
-                    host.peers()
-                            .received(
-                                    members.membership()
-                                            .topology()
-                                            .lastKnown(node)
-                                            .orElseThrow(),
-                                    key)
-                            .onSuccess(theirs -> evidence.witnessed(horizon, theirs));
+                case CANNOT_TELL ->
+                    received(node, key).onSuccess(theirs -> {
+                        evidence.held(theirs);
+                        evidence.cannotTell(node, horizon);
+                    });
+                case WITNESS -> received(node, key).onSuccess(theirs -> evidence.witnessed(horizon, theirs));
             };
+        }
+
+        private Future<Record> received(String node, String key) {
+            return host.peers()
+                    .received(members.membership().topology().lastKnown(node).orElseThrow(), key);
         }
 
         private void decide(Record own, PurgeEvidence evidence) {
@@ -323,7 +327,14 @@ final class Quarantine implements PacedWalk.Visitor {
                 waits = true;
                 return;
             }
-            inDoubt += values.getOrDefault(Verdict.KEEP_IN_DOUBT, List.of()).size();
+            // The operator accepts that deleted keys may return by starting the node with purging turned off.
+            if (values.containsKey(Verdict.WAIT_FOR_OPERATOR)
+                    && settings.retention().isLimited()) {
+                awaitOperator(evidence.unsure());
+                return;
+            }
+            inDoubt += values.getOrDefault(Verdict.KEEP_IN_DOUBT, List.of()).size()
+                    + values.getOrDefault(Verdict.WAIT_FOR_OPERATOR, List.of()).size();
             List<Sibling> purged = values.getOrDefault(Verdict.SET_ASIDE, List.of());
             if (!purged.isEmpty()) {
                 setAside.add(Record.of(own.key(), Versioned.of(merged.context(), purged, merged.attributes())));
@@ -333,6 +344,15 @@ final class Quarantine implements PacedWalk.Visitor {
             // have expired and been purged by then.
             if (!kept.siblings().containsAll(own.versioned().values())) {
                 replacements.add(Record.of(own.key(), kept));
+            }
+        }
+
+        private void awaitOperator(Set<String> unsure) {
+            unsure.forEach(part::failed);
+            waits = true;
+            if (!awaitsOperator) {
+                awaitsOperator = true;
+                ports.listener().cannotCheckOldFiles(unsure);
             }
         }
     }

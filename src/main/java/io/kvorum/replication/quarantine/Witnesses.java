@@ -18,6 +18,8 @@ record Witnesses(String self, Collection<String> members, Map<String, PurgeStatu
         WITNESS,
         /** The replica may have lost the value, and cannot get it back before the check has ended. */
         ABSTAINS,
+        /** No member has lost data, but the value may have gone with a former member that never handed it over. */
+        CANNOT_TELL,
         /** The replica will know more later. */
         AWAITED
     }
@@ -34,7 +36,7 @@ record Witnesses(String self, Collection<String> members, Map<String, PurgeStatu
     /**
      * The role of a replica that refuses reads of the key because it is still receiving the key. Waiting for a replica
      * that itself waits for nodes on old files would be a deadlock. Such a replica has everything that all other nodes
-     * hold, so it is a witness unless one of those nodes has lost data.
+     * hold, so it is a witness unless one of those nodes has lost data or misses a source.
      */
     Role whileReceiving(String node) {
         PurgeStatus status = statuses.get(node);
@@ -44,7 +46,11 @@ record Witnesses(String self, Collection<String> members, Map<String, PurgeStatu
         if (statuses.values().stream().anyMatch(PurgeStatus::hasLostData)) {
             return Role.ABSTAINS;
         }
-        return members.stream().allMatch(id -> id.equals(self) || of(id) == Role.WITNESS) ? Role.WITNESS : Role.AWAITED;
+        if (!members.stream().allMatch(id -> id.equals(self) || of(id) == Role.WITNESS)) {
+            return Role.AWAITED;
+        }
+        boolean isSourceMissing = statuses.values().stream().anyMatch(other -> other.state() == State.SOURCE_MISSING);
+        return isSourceMissing ? Role.CANNOT_TELL : Role.WITNESS;
     }
 
     private boolean isQuarantined(String node) {

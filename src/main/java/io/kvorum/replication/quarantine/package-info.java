@@ -16,6 +16,7 @@
  *   <li>A node on old files gives out no record before {@code Quarantine} has checked them.
  *   <li>The check sets a value aside only if so many replicas lack it that it was either deleted or never acknowledged by a majority
  *       ({@code PurgeEvidence}). Replicas that have lost data do not count ({@code Witnesses}).
+ *   <li>The check keeps a value that may have been purged only if another member has lost data too. In any other doubt it waits.
  * </ol>
  */
 package io.kvorum.replication.quarantine;

@@ -45,7 +45,7 @@ public final class NodeWarnings {
         String keys = status.setAsideKeys() == 1 ? "1 key" : status.setAsideKeys() + " keys";
         if (status.checking()) {
             return Optional.of(id + " may have outdated data, and serves no reads until it has checked it against the"
-                    + " other replicas. If this persists, make sure that every member is running."
+                    + " other replicas. If this persists, make sure that every member is running, and read its log."
                     + (status.setAsideKeys() == 0 ? "" : " It has set aside " + keys + " so far."));
         }
         return Optional.of(

@@ -142,14 +142,14 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                         .anyMatch(source -> !current.isMember(source.id()));
     }
 
-    /**
-     * Whether this node has lost its data or one of its sources, so that a key that it is still receiving may lack
-     * acknowledged writes.
-     */
+    /** Whether this node has lost its data, so that a key that it is still receiving may lack acknowledged writes. */
     public boolean isRebuilding() {
-        return awaitsEndOfMove
-                || !settled.knows(settings.self())
-                || (run != null && !run.isReceived() && run.missesSource());
+        return awaitsEndOfMove || !settled.knows(settings.self());
+    }
+
+    /** Whether a source of the ranges that this node is still receiving is gone, or will never have all their records. */
+    public boolean missesSource() {
+        return run != null && !run.isReceived() && run.missesSource();
     }
 
     /** The sources without which this node cannot finish receiving its ranges. */

@@ -300,7 +300,7 @@ public final class SimCluster implements SimWire.WireSpy {
         lostVotes.askedToGo();
     }
 
-    boolean hasAskedToGo() {
+    public boolean hasAskedToGo() {
         return !askedToGo.isEmpty();
     }
 
@@ -486,11 +486,8 @@ public final class SimCluster implements SimWire.WireSpy {
         return lostDisks;
     }
 
-    /** What shows in no call between nodes: cleanup, values that are set aside, and the purge of a member that a move has left alone. */
+    /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
     void noteBusMessage(SimNode node, BusMessage<?> message) {
-        if (message instanceof StorageMessages.Remove remove && hasHistory(remove.key())) {
-            history.handedOver(remove.key(), node.id(), node.process().replicasOf(remove.key()));
-        }
         if (message instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
                     .values()

@@ -20,6 +20,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     private final Consumer<Supplier<String>> log;
     private final Consumer<Throwable> fatal;
     private final Runnable foundBehind;
+    private boolean awaitsOperator;
 
     /**
      * @param fatal told that the disk cannot be trusted any more
@@ -176,7 +177,19 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void cannotCheckOldFiles(Set<String> replicas) {
+        log.accept(() -> node + ": cannot check its old files, because " + replicas + " miss a source");
+        saw("old files wait for the operator");
+        awaitsOperator = true;
+    }
+
+    boolean awaitsOperator() {
+        return awaitsOperator;
+    }
+
+    @Override
     public void checkedOldFiles(long keptInDoubt) {
+        awaitsOperator = false;
         log.accept(() -> node + ": has checked its old files, and keeps " + keptInDoubt + " values in doubt");
         saw(keptInDoubt == 0 ? "old files checked" : "old values kept in doubt");
     }

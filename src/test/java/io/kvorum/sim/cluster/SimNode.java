@@ -47,6 +47,7 @@ public final class SimNode {
     private final SimClock clock;
     private final Random random;
     private KvorumConfig config;
+    private SimListener listener;
     private SimBuild build;
     /** The next process is of this one. */
     private SimBuild nextBuild;
@@ -110,6 +111,15 @@ public final class SimNode {
         nextBuild = other;
     }
 
+    /** Whether the node has logged that only the operator can decide about its old files. */
+    public boolean awaitsOperator() {
+        return isUp() && listener.awaitsOperator();
+    }
+
+    public KvorumConfig config() {
+        return config;
+    }
+
     /** From its next start on the node has this configuration. */
     public void configure(KvorumConfig other) {
         config = other;
@@ -155,7 +165,7 @@ public final class SimNode {
         SimBus bus = new SimBus(loop, this::broken);
         bus.onMessage(message -> cluster.noteBusMessage(this, message));
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
-        SimListener listener = new SimListener(
+        listener = new SimListener(
                 id,
                 cluster.coverage(),
                 cluster.time(),

@@ -2,6 +2,7 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.RequestFields;
@@ -12,6 +13,7 @@ import io.kvorum.storage.EngineType;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Versions;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -340,6 +342,47 @@ class RollbackSchedulesTest {
         script.startAll();
 
         assertThat(script.copies("used")).isNotEmpty();
+        assertThat(script.cluster.coverage().times("old values kept in doubt")).isOne();
+    }
+
+    /** The third node dies for good before its successor has anything. Returns once the second node runs on its old files. */
+    private void rollBackDuringHandoverWithoutSource() {
+        rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
+        script.c.kill();
+        script.pass(3);
+        script.cluster.nodes().get(3).start();
+        script.pass(10);
+        script.ask(script.a, new CoordinatorMessages.Leave(script.c.id()));
+        script.pass(400);
+        script.b.start();
+        script.within(60, "the node asks its operator", script.b::awaitsOperator);
+        script.pass(30);
+        assertThat(script.copies("used"))
+                .as("copies, of which the old files have one")
+                .hasSize(1);
+        assertThat(setAside(script.b)).isEmpty();
+        script.b.kill();
+    }
+
+    @Test
+    void node_waits_beside_a_handover_without_its_source_until_its_old_files_are_discarded() {
+        rollBackDuringHandoverWithoutSource();
+
+        script.b.wipe();
+        script.start(script.b);
+
+        assertThat(script.copies("used")).isEmpty();
+        assertThat(script.copies("kept")).hasSize(3);
+    }
+
+    @Test
+    void node_keeps_its_values_beside_a_handover_without_its_source_once_purging_is_turned_off() {
+        rollBackDuringHandoverWithoutSource();
+
+        script.b.configure(script.b.config().with(JsonObject.of("tombstones", JsonObject.of("keepSeconds", 0))));
+        script.start(script.b);
+
+        assertThat(script.copies("used")).hasSizeGreaterThan(1);
         assertThat(script.cluster.coverage().times("old values kept in doubt")).isOne();
     }
 
