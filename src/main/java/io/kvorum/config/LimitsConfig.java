@@ -126,8 +126,8 @@ public record LimitsConfig(
             10_000,
             0,
             10_000_000,
-            "Maximum hints (missed writes) kept in memory per unreachable peer, up to 64 MiB in total. Anti-entropy"
-                    + " repairs the rest.");
+            "Maximum hints (missed writes) kept in memory per unreachable peer. All peers share 8 to 64 MiB,"
+                    + " depending on the free heap. Anti-entropy repairs the rest.");
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",

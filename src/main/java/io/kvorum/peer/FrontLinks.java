@@ -25,6 +25,7 @@ public final class FrontLinks {
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final PeerHttp http;
+    private final CallBacklog backlog;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
     /** The messages that a front loop sends to the home loop, which handles them in order. */
@@ -52,6 +53,7 @@ public final class FrontLinks {
         this.known = known;
         this.clock = clock;
         this.soon = soon;
+        this.backlog = peers.newBacklog();
         this.http = new PeerHttp(
                 wire, peers.settings(), known.topology(), known.incarnations(), known.levels(), entropy, this::observe);
     }
@@ -65,7 +67,7 @@ public final class FrontLinks {
         PeerLink link = links.get(node);
         if (link == null || !link.peer().equals(atHome.peer())) {
             links.keySet().removeIf(former -> peers.link(former).isEmpty());
-            link = new PeerLink(atHome.peer(), http, clock, soon, peers.settings(), this::learnt);
+            link = new PeerLink(atHome.peer(), http, backlog, clock, soon, peers.settings(), this::learnt);
             links.put(node, link);
         }
         return Optional.of(link);

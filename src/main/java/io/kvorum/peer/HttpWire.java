@@ -7,6 +7,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.runtime.AddressCache;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.runtime.WebRequests;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
@@ -94,13 +95,26 @@ public final class HttpWire implements Wire, AutoCloseable {
 
     private Future<Reply> byCoreClient(Call call, RequestOptions options) {
         return connect(call, options)
-                .compose(request -> call.body() == null ? request.send() : request.send(call.body()))
+                .compose(request -> call.body() == null ? request.send() : send(request, call.body()))
                 .compose(response -> {
                     noteWhoAnswered(call, options, response);
                     boolean isCertified = isCertified(call, response);
                     return response.body()
                             .map(body -> new HttpReply(response.statusCode(), response.headers(), body, isCertified));
                 });
+    }
+
+    /**
+     * Sends a body, and closes the connection if the call times out. A frozen peer reads nothing, so the connection
+     * would otherwise hold the rest of the body until its idle timeout, and each further call would add another.
+     */
+    private static Future<HttpClientResponse> send(HttpClientRequest request, Buffer body) {
+        return request.send(body).recover(failure -> {
+            if (failure instanceof TimeoutException) {
+                VertxNetty.abort(request.connection());
+            }
+            return Future.failedFuture(failure);
+        });
     }
 
     private Future<Reply> byWebClient(Call call, RequestOptions options) {

@@ -199,6 +199,11 @@ final class Peer {
         return health.isSuspected(clock.nanoTime());
     }
 
+    /** Whether the peer is neither down, nor suspected, nor sick. */
+    boolean isResponsive() {
+        return reachable() && !isSick() && !isSuspected();
+    }
+
     synchronized void presumeUp() {
         health.presumeUp();
     }

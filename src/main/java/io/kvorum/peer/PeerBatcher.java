@@ -30,6 +30,7 @@ final class PeerBatcher<I, O> {
 
     private final Call<I, O> call;
     private final ToIntFunction<I> weigher;
+    private final Memory memory;
     private final Clock clock;
     private final Consumer<Runnable> soon;
     private final int maxItems;
@@ -54,6 +55,18 @@ final class PeerBatcher<I, O> {
         Future<List<Future<O>>> send(List<I> items, long timeoutMillis);
     }
 
+    /** The memory limit that a batcher shares with others; see {@link CallBacklog}. */
+    interface Memory {
+        /**
+         * Counts an item until {@link #release}, or returns false if there is no room for it.
+         *
+         * @param mustQueue whether the item would wait behind others
+         */
+        boolean tryTake(int itemBytes, boolean mustQueue);
+
+        void release(int itemBytes);
+    }
+
     private record Entry<I, O>(I item, int bytes, long deadlineNanos, Promise<O> promise) {}
 
     /**
@@ -65,12 +78,14 @@ final class PeerBatcher<I, O> {
     PeerBatcher(
             Call<I, O> call,
             ToIntFunction<I> weigher,
+            Memory memory,
             Clock clock,
             Consumer<Runnable> soon,
             int maxItems,
             long maxBytes) {
         this.call = call;
         this.weigher = weigher;
+        this.memory = memory;
         this.clock = clock;
         this.soon = soon;
         this.maxItems = maxItems;
@@ -81,7 +96,7 @@ final class PeerBatcher<I, O> {
         int bytes = weigher.applyAsInt(item);
         boolean full = waiting.size() >= maxItems * MAX_WAITING_BATCHES
                 || (!waiting.isEmpty() && waitingBytes + bytes > maxBytes * MAX_WAITING_BATCHES);
-        if (full) {
+        if (full || !memory.tryTake(bytes, !waiting.isEmpty())) {
             return Future.failedFuture(new KvorumException(
                     FailureCode.OVERLOADED,
                     "The outgoing request queue is full (" + waiting.size() + " waiting); try again later"));
@@ -130,6 +145,7 @@ final class PeerBatcher<I, O> {
             waiting.remove();
             waitingBytes -= next.bytes();
             if (next.deadlineNanos() - now <= 0) {
+                memory.release(next.bytes());
                 next.promise()
                         .fail(new KvorumException(
                                 FailureCode.DEADLINE_EXPIRED, "The request timed out while waiting to be sent"));
@@ -155,6 +171,7 @@ final class PeerBatcher<I, O> {
         sent(items, longest).onComplete(done -> {
             inFlight--;
             largeInFlight -= large;
+            batch.forEach(entry -> memory.release(entry.bytes()));
             if (done.succeeded()) {
                 for (int i = 0; i < batch.size(); i++) {
                     done.result().get(i).onComplete(batch.get(i).promise());
@@ -181,7 +198,9 @@ final class PeerBatcher<I, O> {
     /** Fails all unsent items. None of them can have been applied. */
     void failWaiting(KvorumException failure) {
         while (!waiting.isEmpty()) {
-            waiting.remove().promise().fail(failure);
+            Entry<I, O> entry = waiting.remove();
+            memory.release(entry.bytes());
+            entry.promise().fail(failure);
         }
         waitingBytes = 0;
         shownWaiting = 0;

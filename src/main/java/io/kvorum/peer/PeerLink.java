@@ -39,6 +39,7 @@ final class PeerLink {
      */
     private final long fairMillis;
 
+    private final PeerBatcher.Memory memory;
     private final PeerBatcher<Record, Void> stores;
     /** A separate batcher for large records, so that a megabyte in transit does not delay small records. */
     private final PeerBatcher<Record, Void> largeStores;
@@ -54,6 +55,7 @@ final class PeerLink {
     private long nextRecheckNanos;
 
     /**
+     * @param backlog shared by all links of the loop
      * @param soon runs a task after the loop has handled the events that have already arrived
      * @param learnt completes when this node has learned the topology that a response from an address announced; fails
      *     if it could not
@@ -61,12 +63,14 @@ final class PeerLink {
     PeerLink(
             Peer peer,
             PeerHttp http,
+            CallBacklog backlog,
             Clock clock,
             Consumer<Runnable> soon,
             PeerSettings settings,
             BiFunction<String, Wire.Reply, Future<Void>> learnt) {
         this.peer = peer;
         this.http = http;
+        this.memory = backlog.of(peer::isResponsive);
         this.clock = clock;
         this.learnt = learnt;
         this.nextRecheckNanos = clock.nanoTime();
@@ -88,6 +92,7 @@ final class PeerLink {
         return new PeerBatcher<>(
                 (items, timeout) -> peer.awaiting(true, () -> send(call, items, timeout)),
                 weigher,
+                memory,
                 clock,
                 soon,
                 settings.batchRecords(),

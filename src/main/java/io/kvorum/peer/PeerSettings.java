@@ -1,6 +1,7 @@
 package io.kvorum.peer;
 
 import io.kvorum.ring.Placement;
+import java.util.function.LongSupplier;
 
 /**
  * The part of the configuration that calls to other nodes need.
@@ -12,6 +13,7 @@ import io.kvorum.ring.Placement;
  * @param peerTimeoutMillis the timeout of one call to one peer
  * @param batchRecords the maximum number of records or keys in one call
  * @param batchBytes the maximum size of one call's body
+ * @param backlogBytes supplies the limit of one loop's {@link CallBacklog}
  */
 public record PeerSettings(
         String self,
@@ -20,4 +22,5 @@ public record PeerSettings(
         Placement placement,
         long peerTimeoutMillis,
         int batchRecords,
-        long batchBytes) {}
+        long batchBytes,
+        LongSupplier backlogBytes) {}

@@ -61,6 +61,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
 
     private final PeerSettings settings;
     private final PeerHttp http;
+    private final CallBacklog backlog;
     private final Membership membership;
     private final IncarnationMonitor incarnationMonitor;
     private final LevelMonitor levelMonitor;
@@ -115,12 +116,19 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                 levelMonitor::levels,
                 entropy,
                 this::observe);
+        this.backlog = newBacklog();
         connect(membership.topology().nodes());
     }
 
     /** Sets the listener for the members' clocks. */
     public void onClock(ClockListener listener) {
         clocks = listener;
+    }
+
+    /** Creates the backlog of one loop. Callable from any thread. */
+    CallBacklog newBacklog() {
+        return new CallBacklog(settings.backlogBytes(), () -> links.values().stream()
+                .anyMatch(link -> link.peer().isResponsive()));
     }
 
     PeerSettings settings() {
@@ -253,7 +261,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private PeerLink newLink(Member member) {
         Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, entropy);
         Peer peer = new Peer(member.id(), member.address(), new PeerHealth(backoff), clock);
-        return new PeerLink(peer, http, clock, soon, settings, this::learnt);
+        return new PeerLink(peer, http, backlog, clock, soon, settings, this::learnt);
     }
 
     /** Pings every peer once. Completes when all pings have succeeded or failed; never fails. */

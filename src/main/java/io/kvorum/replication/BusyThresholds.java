@@ -11,11 +11,25 @@ package io.kvorum.replication;
  *     before it fetches records
  * @param silenceMillis how long a request waits for an unresponsive peer before it proceeds without it, while the usual
  *     response time is unknown
+ * @param maxBacklogBytes the upper bound of {@link #backlogBytes}
  */
-public record BusyThresholds(int writes, int reads, int sections, int silenceMillis) {
+public record BusyThresholds(int writes, int reads, int sections, int silenceMillis, long maxBacklogBytes) {
+    /** The memory for a backlog even when records fill the heap. */
+    public static final long MIN_BACKLOG_BYTES = 8L << 20;
+
     public static final BusyThresholds DEFAULT = new BusyThresholds(8, 4, 512);
 
     public BusyThresholds(int writes, int reads, int sections) {
-        this(writes, reads, sections, 100);
+        this(writes, reads, sections, 100, 64L << 20);
+    }
+
+    /**
+     * The memory limit for the hints of a node, and separately for the calls that one loop has queued for unresponsive
+     * peers. It shrinks as the node's own records fill the heap.
+     *
+     * @param readBytes see {@link ReplicationSettings#readBytes}
+     */
+    public long backlogBytes(long readBytes) {
+        return Math.min(maxBacklogBytes, Math.max(MIN_BACKLOG_BYTES, readBytes / 2));
     }
 }

@@ -36,6 +36,11 @@ public record ReplicationSettings(
         this(self, policy, repair, peerTimeoutMillis, maxHints, readBytes, retention, BusyThresholds.DEFAULT);
     }
 
+    /** The current {@link BusyThresholds#backlogBytes}. */
+    public long backlogBytes() {
+        return busy.backlogBytes(readBytes.getAsLong());
+    }
+
     /** Whether only Paxos can determine the value of a key in this state. Siblings mode ignores promises. */
     boolean needsPaxos(Versioned state) {
         return state.isReserved() && policy == ConflictPolicy.LWW;

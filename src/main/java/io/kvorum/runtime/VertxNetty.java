@@ -12,6 +12,7 @@ import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 
 /** The Netty objects behind those of Vert.x. Only its internal API exposes them, and any release may change that. */
@@ -29,6 +30,11 @@ public final class VertxNetty {
     /** The place of Vert.x's handler in the pipeline of a connection that a server accepted. */
     public static ChannelHandlerContext handlerContext(HttpConnection connection) {
         return ((HttpServerConnection) connection).channelHandlerContext();
+    }
+
+    /** Closes a connection at once. Vert.x's own close first waits until all that was written has been sent. */
+    public static void abort(HttpConnection connection) {
+        ((ConnectionBase) connection).channelHandlerContext().close();
     }
 
     /** A buffer that shares the bytes instead of copying them, so they must not change afterwards. */

@@ -23,6 +23,12 @@ final class TuningMutants {
                             "heldOrNull != null && mayReplace(",
                             "heldOrNull == null || mayReplace(")
                     .caughtByTunedSeed(32, Promise.BOUNDED),
+            Mutant.of("hint-memory-for-each-peer", "Each peer that is down gets the whole memory limit for hints.")
+                    .in(
+                            "replication/repair/HintedHandoff.java",
+                            "excess += one.queue.bytes();",
+                            "excess = Math.max(excess, one.queue.bytes() - settings.backlogBytes());")
+                    .caughtByTunedSeed(10, Promise.BOUNDED),
             Mutant.of(
                             "overwrite-off-the-heap-lost",
                             "A record off the heap stays when one of the same size replaces it.")

@@ -117,7 +117,8 @@ class NodeThreadsTest {
                     incarnation -> {});
             peers = new Peers(
                     call -> Promise.<Wire.Reply>promise().future(),
-                    new PeerSettings("node0", "127.0.0.1:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000),
+                    new PeerSettings(
+                            "node0", "127.0.0.1:1", "kvorum", new Placement(3, 150), 1_000, 10, 10_000, () -> 1 << 20),
                     membership,
                     incarnationMonitor,
                     ForgottenLevels.watch("node0", initial),

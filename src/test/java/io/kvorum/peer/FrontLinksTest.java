@@ -51,7 +51,8 @@ class FrontLinksTest {
     private final LevelMonitor levels = ForgottenLevels.watch(SELF.id(), own);
     private final Peers peers = new Peers(
             this::answered,
-            new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000),
+            new PeerSettings(
+                    SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000, () -> 1 << 20),
             membership,
             incarnationMonitor,
             levels,

@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.core.http.HttpClient;
@@ -22,7 +23,12 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxProvider;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -202,5 +208,22 @@ class HttpWireTest {
                 wire.call(new Wire.Call("GET", "127.0.0.1:" + peer.actualPort(), PING, Map.of(), null, null, PATIENCE));
 
         assertThat(reply.cause()).isInstanceOf(ConnectException.class);
+    }
+
+    /** A graceful close would keep the connection and the body until the peer reads again. */
+    @Test
+    void a_call_to_a_frozen_peer_lets_go_of_its_unsent_body_when_it_times_out() throws IOException {
+        int length = 32 << 20;
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + frozen.getLocalPort();
+            Buffer body = Buffer.buffer(new byte[length]);
+            Future<Wire.Reply> reply = call(new Wire.Call("POST", address, SILENT, Map.of(), null, body, 500));
+            try (Socket accepted = frozen.accept()) {
+                failure(reply, Throwable.class);
+
+                assertThat(accepted.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                        .isLessThan(length);
+            }
+        }
     }
 }

@@ -21,9 +21,10 @@ class PeerBatcherTest {
     private final List<List<String>> calls = new ArrayList<>();
     private final List<Promise<List<Future<String>>>> answers = new ArrayList<>();
     private final Deque<Runnable> soon = new ArrayDeque<>();
+    private final PeerBatcher.Memory memory = new CallBacklog(() -> 1L << 40, () -> true).of(() -> true);
     private boolean moment;
     private final PeerBatcher<String, String> batcher =
-            new PeerBatcher<>(this::send, String::length, clock, this::soon, 4, 100);
+            new PeerBatcher<>(this::send, String::length, memory, clock, this::soon, 4, 100);
 
     private void soon(Runnable task) {
         if (moment) {
@@ -64,6 +65,7 @@ class PeerBatcherTest {
                     throw new IllegalStateException("a bug");
                 },
                 String::length,
+                memory,
                 clock,
                 Runnable::run,
                 4,
@@ -113,7 +115,8 @@ class PeerBatcherTest {
 
     @Test
     void a_call_with_many_items_is_the_only_one_in_flight() {
-        PeerBatcher<String, String> wide = new PeerBatcher<>(this::send, String::length, clock, soon::add, 100, 100);
+        PeerBatcher<String, String> wide =
+                new PeerBatcher<>(this::send, String::length, memory, clock, soon::add, 100, 100);
         for (int i = 0; i < 9; i++) {
             wide.submit("many", clock.nanoTime() + FAR);
         }

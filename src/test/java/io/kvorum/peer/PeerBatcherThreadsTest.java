@@ -27,6 +27,7 @@ class PeerBatcherThreadsTest {
                 return answer.future();
             },
             String::length,
+            new CallBacklog(() -> 1L << 40, () -> true).of(() -> true),
             clock,
             Runnable::run,
             4,

@@ -58,8 +58,8 @@ class PeerLinkTest {
     private final PeerLink link = newLink();
 
     private PeerLink newLink() {
-        PeerSettings settings =
-                new PeerSettings("node1", "localhost:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000);
+        PeerSettings settings = new PeerSettings(
+                "node1", "localhost:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000, () -> 1 << 20);
         Topology topology = Topology.initial(List.of(new Member("node1", "localhost:1")));
         Incarnations incarnations = Incarnations.of(Incarnation.first(entropy));
         Wire wire = call -> {
@@ -77,7 +77,9 @@ class PeerLinkTest {
                 entropy,
                 (address, seen) -> observed.add(seen));
         Peer peer = new Peer("node2", "localhost:2", new PeerHealth(new Backoff(1, 1, entropy)), clock);
-        return new PeerLink(peer, http, clock, Runnable::run, settings, (address, seen) -> Future.succeededFuture());
+        CallBacklog backlog = new CallBacklog(settings.backlogBytes(), () -> true);
+        return new PeerLink(
+                peer, http, backlog, clock, Runnable::run, settings, (address, seen) -> Future.succeededFuture());
     }
 
     private record Answer(int status, Buffer body) implements Wire.Reply {
@@ -342,5 +344,16 @@ class PeerLinkTest {
                             second -> assertThat(second).isEqualTo("INFO Node node2 at localhost:2 is reachable"),
                             third -> assertThat(third).startsWith("WARN Node node2 at localhost:2 is unavailable"));
         }
+    }
+
+    @Test
+    void a_peer_that_has_fallen_silent_gets_no_more_than_the_backlog_allows() {
+        Record large = Versions.first("a", "node1@1", 1, "x".repeat(600_000));
+        for (int i = 0; i < 3; i++) {
+            assertThat(link.store(large, clock.nanoTime() + FAR).isComplete()).isFalse();
+        }
+        clock.advanceMillis(200);
+
+        assertThat(code(store())).isEqualTo(FailureCode.OVERLOADED);
     }
 }

@@ -103,8 +103,8 @@ class PeersTest {
                 entropy,
                 new ReadGate(SELF.id()),
                 known -> {});
-        PeerSettings settings =
-                new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000);
+        PeerSettings settings = new PeerSettings(
+                SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000, () -> 1 << 20);
         Peers peers = new Peers(
                 this::answered,
                 settings,

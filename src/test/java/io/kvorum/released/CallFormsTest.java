@@ -102,7 +102,8 @@ class CallFormsTest {
                     calls.add(call);
                     return Future.failedFuture("nobody is there");
                 },
-                new PeerSettings("node1", "kv1:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000),
+                new PeerSettings(
+                        "node1", "kv1:1", "kvorum", new Placement(3, 150), 1_000, 100, 1_000_000, () -> 1 << 20),
                 new Membership(members, Rings.USUAL, 8, saved -> Future.succeededFuture()),
                 watch,
                 ForgottenLevels.watch("node1", members),

@@ -22,6 +22,7 @@ import io.kvorum.sim.cluster.Upgrade;
 import io.kvorum.sim.expiry.PurgeAftermath;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.faults.LargeCluster;
 import io.kvorum.sim.faults.Rollback;
 import io.kvorum.sim.moves.MoveRun;
 import io.kvorum.sim.moves.MoveScenario;
@@ -40,6 +41,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One run: a cluster comes up, clients work while things go wrong, all is mended, and the end is looked at. */
@@ -68,6 +70,8 @@ final class Simulation {
     private WatchLoad watching;
     /** Null unless disks are rolled back past a purge. */
     private Rollback rollback;
+    /** Whether the founders name zones, which the cluster turns on before the clients begin. */
+    private boolean hasZones;
 
     /** What a run came to. */
     record Report(
@@ -106,6 +110,13 @@ final class Simulation {
         return faults(seed, settings(seed));
     }
 
+    /** The faults of a seed under a tuning, which decides whether the cluster may be a large one. */
+    static List<Fault> faults(long seed, Tuning tuning) {
+        return LargeCluster.isDrawn(seed, tuning)
+                ? LargeCluster.draw(seed, settings(seed)).faults()
+                : faults(seed);
+    }
+
     private static List<Fault> faults(long seed, SimSettings settings) {
         return Fault.draw(new Random(seed + 2), settings, settings.lengthMillis());
     }
@@ -121,11 +132,18 @@ final class Simulation {
 
     /** Runs a seed with the faults that it draws. */
     static Report run(long seed, Tuning tuning, Consumer<String> log) {
-        return run(seed, tuning, faults(seed), log);
+        return run(seed, tuning, faults(seed, tuning), log);
     }
 
     /** Runs a seed with other faults than it draws; the log, if any, gets a line for whatever a reader may want. */
     static Report run(long seed, Tuning tuning, List<Fault> faults, Consumer<String> log) {
+        if (LargeCluster.isDrawn(seed, tuning)) {
+            LargeCluster large = LargeCluster.draw(seed, settings(seed));
+            Simulation simulation = new Simulation(seed, large.settings(), faults, Upgrade.done(large.settings()), log);
+            simulation.hasZones = true;
+            large.nameZones(simulation.cluster);
+            return simulation.run(tuning.withSmallBacklog());
+        }
         return new Simulation(seed, settings(seed), faults, upgrade(seed, settings(seed)), log).run(tuning);
     }
 
@@ -314,6 +332,21 @@ final class Simulation {
         if (!up) {
             throw new Violation(Promise.SERVES_AGAIN, "Nodes that were started together are not up");
         }
+        if (hasZones) {
+            awaitZones();
+        }
+    }
+
+    private void awaitZones() {
+        BooleanSupplier areOn = () -> cluster.nodes().stream()
+                .map(node -> node.process().topology())
+                .allMatch(topology -> topology != null
+                        && !topology.layout().zones().isEmpty()
+                        && !topology.layout().isMoving());
+        if (!cluster.time().runUntil(() -> areOn.getAsBoolean() && isWhole(), STARTS_WITHIN)) {
+            throw new Violation(Promise.SERVES_AGAIN, "Founders that name their zones do not use them: " + state());
+        }
+        cluster.coverage().count("large cluster with zones");
     }
 
     /** Nodes that are up and hold their ranges. */

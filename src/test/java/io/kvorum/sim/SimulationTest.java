@@ -34,6 +34,8 @@ class SimulationTest {
         "front loop sent Observe",
         "front loop took a request",
         "full memory judged",
+        "hints near their memory limit",
+        "large cluster with zones",
         "read stalled",
         "records off the heap",
         "sections split",
@@ -106,8 +108,8 @@ class SimulationTest {
     }
 
     private static void shrink(SeedRun.Failure failure) {
-        List<Fault> faults = Simulation.faults(failure.seed());
         Tuning tuning = SEEDS.tuning(failure.seed());
+        List<Fault> faults = Simulation.faults(failure.seed(), tuning);
         List<Fault> needed = Shrinker.shrink(
                 failure.seed(), tuning, faults, failure.violation().promise());
         System.out.println(Simulation.settings(failure.seed()) + ", " + tuning + "\nThe " + needed.size() + " of its "

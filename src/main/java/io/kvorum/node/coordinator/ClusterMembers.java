@@ -94,7 +94,8 @@ final class ClusterMembers implements Members.Ports {
                 NodeOptions.peers(
                         config,
                         address,
-                        new Placement(starting.quorum().n(), config.cluster().vnodes())),
+                        new Placement(starting.quorum().n(), config.cluster().vnodes()),
+                        ports::backlogBytes),
                 members.membership(),
                 members.incarnationMonitor(),
                 members.levels(),

@@ -88,7 +88,12 @@ public final class CoordinatorService {
             ClusterClock clock,
             Entropy entropy,
             LongSupplier readBytes,
-            BusyThresholds busy) {}
+            BusyThresholds busy) {
+        /** The current {@link BusyThresholds#backlogBytes}. */
+        public long backlogBytes() {
+            return busy.backlogBytes(readBytes.getAsLong());
+        }
+    }
 
     /** The listeners that turn the coordinator's events into metrics and log lines. */
     public record Listeners(ReplicationListener replication, TransferListener transfer) {}

@@ -138,7 +138,8 @@ public final class NodeOptions {
 
     private NodeOptions() {}
 
-    public static PeerSettings peers(KvorumConfig config, String address, Placement placement) {
+    public static PeerSettings peers(
+            KvorumConfig config, String address, Placement placement, LongSupplier backlogBytes) {
         return new PeerSettings(
                 config.node().id(),
                 address,
@@ -146,7 +147,8 @@ public final class NodeOptions {
                 placement,
                 config.quorum().peerTimeoutMs(),
                 config.limits().batchRecords(),
-                config.limits().batchBytes());
+                config.limits().batchBytes(),
+                backlogBytes);
     }
 
     /** Returns the backoff for retrying hints and key range transfers after a peer has failed. */

@@ -129,7 +129,7 @@ public final class Discovery {
                 new Newcomer(config, decision.founders(), ports.clock()),
                 new SeedProbe(
                         ports.wire(),
-                        NodeOptions.peers(config, address, config.placement()),
+                        NodeOptions.peers(config, address, config.placement(), ports::backlogBytes),
                         stored.levels().ownText(),
                         new Applicant(
                                 stored.isEmpty(),

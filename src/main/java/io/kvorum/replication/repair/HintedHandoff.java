@@ -1,22 +1,25 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.cluster.Backoff;
+import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.RecentKeys;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.repair.HintQueue.Hint;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -27,18 +30,12 @@ import java.util.function.Predicate;
  * until the replica accepts them or they are too old ({@code Retention.holdsOldValue}). This node gets hints too, when
  * its full disk made it drop a write that other replicas have.
  *
- * <p>Delivery is best effort: the number of hints is bounded ({@code limits.hintRecords}), and a restart loses them.
+ * <p>Delivery is best effort. A restart loses the hints, each peer has a maximum number ({@code limits.hintRecords}),
+ * and all hints share one memory limit, however many peers are down. At that limit the largest queue loses its oldest
+ * hint, so that a long outage of one peer does not displace the hints for a peer that only restarts.
  * {@link AntiEntropy} repairs what was dropped.
  */
 public final class HintedHandoff implements Hints {
-    /**
-     * The maximum size of the hints for one peer. This limits large records, while the maximum count limits small ones.
-     */
-    static final long MAX_BYTES = 64L << 20;
-
-    /** The size of the hints that are kept for one peer even when the heap is full. */
-    private static final long MIN_BYTES = 8L << 20;
-
     /**
      * The number of hints that this node keeps for itself even if the setting is lower, because no other node knows
      * that it lacks these records.
@@ -88,27 +85,53 @@ public final class HintedHandoff implements Hints {
     public void add(String node, Record record) {
         if (isMember.test(node)) {
             missed.computeIfAbsent(node, Missed::new).add(record);
+            enforceMemoryLimit();
         }
     }
 
-    private Record joined(Record earlier, Record later) {
+    /** Drops hints for peers until all hints fit. This node's own hints stay, because nothing would repair their loss. */
+    private void enforceMemoryLimit() {
+        long excess = -settings.backlogBytes();
+        for (Missed one : missed.values()) {
+            excess += one.queue.bytes();
+        }
+        while (excess > 0) {
+            Optional<Missed> largest = missed.values().stream()
+                    .filter(one -> !one.isOwn() && !one.queue.isEmpty())
+                    .max(Comparator.comparingLong(one -> one.queue.bytes()));
+            if (largest.isEmpty()) {
+                return;
+            }
+            Hint oldest = largest.get().queue.oldest();
+            largest.get().drop(oldest);
+            excess -= oldest.bytes();
+        }
+    }
+
+    private Record joined(Hint earlier, Record later) {
         Versioned both = earlier.versioned().merge(later.versioned(), settings.policy());
         return both.equals(later.versioned()) ? later : Record.of(later.key(), both);
     }
 
     /** The number of hints that wait for the node. Callable from any thread. */
     public int waiting(String node) {
-        Missed queue = missed.get(node);
-        return queue == null ? 0 : queue.shownWaiting;
+        Missed one = missed.get(node);
+        return one == null ? 0 : one.queue.size();
+    }
+
+    /** An estimate of the heap that the hints for the node take. */
+    public long bytes(String node) {
+        Missed one = missed.get(node);
+        return one == null ? 0 : one.queue.bytes();
     }
 
     /** The timestamp of each waiting hint for a key, by the node that the hint is for. */
     public Map<String, HybridTimestamp> hintsOf(String key) {
         Map<String, HybridTimestamp> hints = new TreeMap<>();
-        missed.forEach((node, queue) -> {
-            Record record = queue.records.get(key);
-            if (record != null) {
-                hints.put(node, record.versioned().maxTimestamp());
+        missed.forEach((node, one) -> {
+            Hint hint = one.queue.find(key);
+            if (hint != null) {
+                hints.put(node, hint.versioned().maxTimestamp());
             }
         });
         return hints;
@@ -118,84 +141,66 @@ public final class HintedHandoff implements Hints {
     public boolean mayDeliverValue(String key) {
         return sent.wasNotedWithin(key, settings.retention().underWayMillis())
                 || missed.values().stream()
-                        .anyMatch(queue -> hasValue(queue.records.get(key)) || hasValue(queue.inFlight.get(key)));
+                        .anyMatch(one -> hasValue(one.queue.find(key)) || hasValue(one.inFlight.get(key)));
     }
 
-    private static boolean hasValue(Record recordOrNull) {
-        return recordOrNull != null && !recordOrNull.versioned().values().isEmpty();
+    private static boolean hasValue(Hint hintOrNull) {
+        return hintOrNull != null && !hintOrNull.versioned().values().isEmpty();
     }
 
     /** Discards the hints for a node that has left. */
     public void forget(String node) {
-        Missed queue = missed.remove(node);
-        if (queue != null) {
-            queue.clear();
+        Missed one = missed.remove(node);
+        if (one != null) {
+            one.queue.clear();
         }
     }
 
+    /** The hints for one node, and their delivery. */
     private final class Missed {
         private final String node;
-        private final LinkedHashMap<String, Record> records = new LinkedHashMap<>();
-        private final Map<String, Record> inFlight = new HashMap<>();
-        private long bytes;
+        private final HintQueue queue = new HintQueue();
+        private final Map<String, Hint> inFlight = new HashMap<>();
         private int failedRounds;
         private boolean scheduled;
-        /** The number of waiting hints, published for metrics scrapes. */
-        private volatile int shownWaiting;
 
         Missed(String node) {
             this.node = node;
         }
 
         void add(Record record) {
-            Record earlier = records.get(record.key());
-            put(earlier == null ? record : joined(earlier, record));
-            while (records.size() > maxRecords() || bytes > maxBytes()) {
-                drop(eldest());
+            Hint earlier = queue.find(record.key());
+            queue.put(Hint.of(earlier == null ? record : joined(earlier, record)));
+            while (isOverfull()) {
+                drop(queue.oldest());
             }
-            shownWaiting = records.size();
             schedule();
         }
 
-        /**
-         * The current size limit. A hint takes memory twice, as an encoded line and as values, and the space for both
-         * shrinks as the node's own records fill the heap.
-         */
-        private long maxBytes() {
-            return Math.max(MIN_BYTES, Math.min(MAX_BYTES, settings.readBytes().getAsLong() / 2));
+        boolean isOwn() {
+            return node.equals(settings.self());
         }
 
-        private int maxRecords() {
-            int max = settings.maxHints();
-            return node.equals(settings.self()) ? Math.max(OWN_RECORDS, max) : max;
+        private boolean isOverfull() {
+            return isOwn()
+                    ? queue.size() > Math.max(OWN_RECORDS, settings.maxHints())
+                            || queue.bytes() > Math.max(BusyThresholds.MIN_BACKLOG_BYTES, settings.backlogBytes())
+                    : queue.size() > settings.maxHints();
         }
 
-        private void put(Record record) {
-            Record earlier = records.remove(record.key());
-            records.put(record.key(), record);
-            bytes += record.line().length - (earlier == null ? 0 : earlier.line().length);
-        }
-
-        /** Removes the hint unless another hint for its key has replaced it. */
-        private boolean remove(Record record) {
-            boolean removed = records.remove(record.key(), record);
-            bytes -= removed ? record.line().length : 0;
-            shownWaiting = records.size();
-            return removed;
-        }
-
-        private void drop(Record record) {
-            remove(record);
+        void drop(Hint hint) {
+            queue.remove(hint);
             // Dropping a record that has expired, and that no replica needs, is no loss.
-            if (!isPurgeable(record)) {
+            if (!isPurgeable(hint)) {
                 ports.listener().hintDropped(node);
                 whenDropped.accept(node);
             }
         }
 
-        private boolean isPurgeable(Record record) {
+        private boolean isPurgeable(Hint hint) {
             return ports.clock().isConfirmed()
-                    && settings.retention().isPurgeable(record, ports.clock().wallMillis());
+                    && settings.retention()
+                            .isPurgeable(hint.record(), ports.clock().wallMillis());
         }
 
         /**
@@ -203,8 +208,8 @@ public final class HintedHandoff implements Hints {
          * hints.
          */
         private void removeExpired() {
-            while (!records.isEmpty() && isPurgeable(eldest())) {
-                remove(eldest());
+            while (!queue.isEmpty() && isPurgeable(queue.oldest())) {
+                queue.remove(queue.oldest());
             }
         }
 
@@ -217,27 +222,17 @@ public final class HintedHandoff implements Hints {
                 return;
             }
             long until = settings.retention().purgeableMillis(ports.clock().wallMillis());
-            List<Record> expired = records.values().stream()
-                    .filter(record -> ReservedKeys.holdsExpiredValue(record.versioned(), until))
+            List<Hint> expired = queue.all().stream()
+                    .filter(hint -> ReservedKeys.holdsExpiredValue(hint.versioned(), until))
                     .toList();
-            expired.forEach(this::remove);
+            expired.forEach(queue::remove);
             if (!expired.isEmpty()) {
                 whenDropped.accept(node);
             }
         }
 
-        private Record eldest() {
-            return records.values().iterator().next();
-        }
-
-        void clear() {
-            records.clear();
-            bytes = 0;
-            shownWaiting = 0;
-        }
-
         private void schedule() {
-            if (!scheduled && !records.isEmpty()) {
+            if (!scheduled && !queue.isEmpty()) {
                 scheduled = true;
                 ports.scheduler().after(backoff.delayMillis(failedRounds + 1), this::deliver);
             }
@@ -257,29 +252,37 @@ public final class HintedHandoff implements Hints {
             long until = ports.nanosIn(settings.peerTimeoutMillis());
             long now = ports.clock().wallMillis();
             List<Future<Void>> calls = new ArrayList<>();
-            for (Record record : round()) {
-                if (isPurgeable(record)) {
-                    remove(record);
+            for (Hint hint : round()) {
+                if (isPurgeable(hint)) {
+                    queue.remove(hint);
                     continue;
                 }
+                Record record = hint.record();
                 if (settings.retention().holdsOldValue(record, now)) {
                     // The key may have been deleted since, and the tombstone may be purged before this hint arrives.
                     if (ports.clock().isConfirmed()) {
-                        drop(record);
+                        drop(hint);
                     }
                     continue;
                 }
-                inFlight.put(record.key(), record);
-                calls.add(ports.replicas().copy(node, record, until).transform(done -> settled(record, done.cause())));
+                inFlight.put(hint.key(), hint);
+                calls.add(ports.replicas().copy(node, record, until).transform(done -> settled(hint, done.cause())));
             }
             Future.join(calls).onComplete(done -> roundEnded(done.succeeded()));
         }
 
-        private List<Record> round() {
-            List<Record> round = new ArrayList<>(Math.min(ROUND, records.size()));
-            Iterator<Record> eldest = records.values().iterator();
-            while (round.size() < ROUND && eldest.hasNext()) {
-                round.add(eldest.next());
+        /**
+         * The hints to send next. Sending encodes them, so the rounds of all nodes together take only half of the memory
+         * limit, in case a whole zone returns at once.
+         */
+        private List<Hint> round() {
+            List<Hint> round = new ArrayList<>();
+            long room = settings.backlogBytes() / 2 / Math.max(1, missed.size());
+            Iterator<Hint> oldest = queue.all().iterator();
+            while (round.size() < ROUND && room >= 0 && oldest.hasNext()) {
+                Hint hint = oldest.next();
+                round.add(hint);
+                room -= hint.bytes();
             }
             return round;
         }
@@ -287,28 +290,28 @@ public final class HintedHandoff implements Hints {
         /**
          * Handles the outcome of one delivery. Succeeds if the hint needs no retry, which includes a permanent refusal.
          */
-        private Future<Void> settled(Record record, Throwable failure) {
-            inFlight.remove(record.key());
-            if (hasValue(record) && !ReplicaFailures.isFull(failure)) {
-                sent.note(record.key());
+        private Future<Void> settled(Hint hint, Throwable failure) {
+            inFlight.remove(hint.key());
+            if (hasValue(hint) && !ReplicaFailures.isFull(failure)) {
+                sent.note(hint.key());
             }
             // If a Paxos promise made the replica refuse the hint, a Paxos round repairs the key instead; see
             // OpenPromises.
             if (failure == null || ReplicaFailures.isReserved(failure)) {
-                if (remove(record)) {
+                if (queue.remove(hint)) {
                     ports.listener().hintsDelivered(node);
                 }
                 return Future.succeededFuture();
             }
             if (!ReplicaFailures.isForLater(failure)) {
-                if (remove(record)) {
+                if (queue.remove(hint)) {
                     ports.listener().hintDropped(node);
                 }
                 return Future.succeededFuture();
             }
-            if (records.remove(record.key(), record)) {
+            if (queue.remove(hint)) {
                 // Move the hint to the end of the queue, so that hints that keep failing do not starve the others.
-                records.put(record.key(), record);
+                queue.put(hint);
             }
             return Future.failedFuture(failure);
         }

@@ -66,8 +66,8 @@ class DiscoveryTest {
     }
 
     private Discovery discovery(BootstrapDecision arrival) {
-        PeerSettings settings =
-                new PeerSettings(SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 10, 10_000);
+        PeerSettings settings = new PeerSettings(
+                SELF.id(), SELF.address(), "kvorum", new Placement(3, 150), 1_000, 10, 10_000, () -> 1 << 20);
         return new Discovery(
                 arrival,
                 new Newcomer(Configs.of("node.id=node2"), arrival.founders(), time.clock()),

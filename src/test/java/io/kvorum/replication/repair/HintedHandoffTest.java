@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HintedHandoffTest {
@@ -185,7 +186,17 @@ class HintedHandoffTest {
         hintedHandoff.add("node2", second);
         time.advance(FIRST_WAIT);
 
-        assertThat(replicas.stores().get(0).item()).isSameAs(second);
+        assertThat(replicas.stores().get(0).item().versioned()).isSameAs(second.versioned());
+    }
+
+    @Test
+    void hint_does_not_keep_the_encoded_line_beside_the_values() {
+        hintedHandoff(10).add("node2", first);
+        time.advance(FIRST_WAIT);
+
+        assertThat(replicas.stores().get(0).item().line())
+                .isEqualTo(first.line())
+                .isNotSameAs(first.line());
     }
 
     @Test
@@ -288,6 +299,67 @@ class HintedHandoffTest {
         }
 
         assertThat(hintedHandoff.waiting("node2")).isEqualTo(7);
+    }
+
+    private static void addMegabytes(HintedHandoff hintedHandoff, String node, int count) {
+        for (int i = 0; i < count; i++) {
+            hintedHandoff.add(node, Versions.first("key-" + i, "node1@a", 1_000, "x".repeat(1 << 20)));
+        }
+    }
+
+    @Test
+    void sixteen_peers_that_are_down_share_one_memory_limit() {
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
+        readBytes = 0;
+        List<String> zone =
+                IntStream.range(10, 26).mapToObj(number -> "node" + number).toList();
+        members.addAll(zone);
+        for (int i = 0; i < 20; i++) {
+            Record record = Versions.first("key-" + i, "node1@a", 1_000, "x".repeat(100_000));
+            zone.forEach(node -> hintedHandoff.add(node, record));
+        }
+
+        assertThat(zone.stream().mapToLong(hintedHandoff::bytes).sum()).isBetween(7L << 20, 8L << 20);
+        assertThat(zone)
+                .allSatisfy(node -> assertThat(hintedHandoff.waiting(node)).isBetween(5, 6));
+        assertThat(dropped).as("anti-entropy is due").containsAll(zone);
+    }
+
+    @Test
+    void long_outage_of_one_peer_makes_room_for_the_hints_of_another() {
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
+        readBytes = 0;
+        addMegabytes(hintedHandoff, "node2", 7);
+        addMegabytes(hintedHandoff, "node3", 2);
+
+        assertThat(hintedHandoff.waiting("node3")).isEqualTo(2);
+        assertThat(dropped).containsExactly("node2", "node2");
+        assertThat(hintedHandoff.hintsOf("key-1")).containsOnlyKeys("node3");
+    }
+
+    @Test
+    void what_this_node_itself_missed_is_dropped_last() {
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
+        readBytes = 0;
+        addMegabytes(hintedHandoff, "node1", 6);
+        addMegabytes(hintedHandoff, "node2", 3);
+        assertThat(dropped).containsExactly("node2", "node2");
+
+        addMegabytes(hintedHandoff, "node1", 10);
+
+        assertThat(hintedHandoff.waiting("node1")).isEqualTo(7);
+        assertThat(hintedHandoff.waiting("node2")).isZero();
+    }
+
+    @Test
+    void peers_that_return_together_are_not_sent_all_hints_at_once() {
+        HintedHandoff hintedHandoff = hintedHandoff(10_000);
+        readBytes = 0;
+        addMegabytes(hintedHandoff, "node2", 3);
+        addMegabytes(hintedHandoff, "node3", 3);
+        time.advance(FIRST_WAIT);
+
+        assertThat(replicas.stores()).hasSize(4);
     }
 
     @Test

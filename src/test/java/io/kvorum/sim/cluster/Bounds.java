@@ -43,6 +43,7 @@ final class Bounds {
                     node.id() + " has " + front.waitingForPeers() + " calls waiting on a front loop");
         }
         lookAtMemory(node, process.storage());
+        long hintBytes = 0;
         for (SimNode other : cluster.nodes()) {
             if (other == node) {
                 // What its full disk took back is kept whatever the setting.
@@ -52,6 +53,14 @@ final class Bounds {
             require(
                     waiting <= cluster.settings().hintRecords(),
                     node.id() + " keeps " + waiting + " records for " + other.id());
+            hintBytes += coordinator.repair().hintedHandoff().bytes(other.id());
+        }
+        long maxHintBytes = cluster.tuning().busy().maxBacklogBytes();
+        require(
+                hintBytes <= maxHintBytes,
+                node.id() + " keeps " + hintBytes + " bytes of hints, " + maxHintBytes + " are allowed");
+        if (hintBytes > maxHintBytes / 2) {
+            cluster.coverage().count("hints near their memory limit");
         }
     }
 

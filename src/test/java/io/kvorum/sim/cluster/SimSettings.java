@@ -162,6 +162,29 @@ public record SimSettings(
         return with(otherNodes, otherSpare, otherOperations, thinkMillis, keepSeconds, endingPercent);
     }
 
+    /** The same with many machines. They have few tokens, which keeps a run cheap, and only memory limits their hints. */
+    public SimSettings large(int otherNodes) {
+        return new SimSettings(
+                otherNodes,
+                0,
+                spec,
+                policy,
+                repair,
+                Math.min(vnodes, 8),
+                segmentBytes,
+                batchRecords,
+                1_000,
+                siblings,
+                snapshotMillis,
+                peerTimeoutMillis,
+                clients,
+                operations,
+                coldKeys,
+                Math.min(thinkMillis, 200),
+                keepSeconds,
+                endingPercent);
+    }
+
     private SimSettings with(int otherThinkMillis, int otherKeepSeconds, int otherEndingPercent) {
         return with(nodes, spare, operations, otherThinkMillis, otherKeepSeconds, otherEndingPercent);
     }

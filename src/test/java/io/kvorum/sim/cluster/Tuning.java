@@ -34,7 +34,8 @@ public record Tuning(
             BusyThresholds.DEFAULT.writes(),
             BusyThresholds.DEFAULT.reads(),
             BusyThresholds.DEFAULT.sections(),
-            Integer.MAX_VALUE);
+            Integer.MAX_VALUE,
+            BusyThresholds.DEFAULT.maxBacklogBytes());
     /** An idle node with one loop and ample memory. */
     public static final Tuning NONE = new Tuning(PATIENT, 0, AMPLE_MEMORY, 0, ScanLimits.DEFAULT);
 
@@ -47,6 +48,8 @@ public record Tuning(
     private static final int SLAB_BYTES = 2_048;
 
     private static final int QUEUE_BYTES = 12_000;
+
+    private static final int BACKLOG_BYTES = 3_000;
 
     private static final long AMPLE_QUOTA = Long.MAX_VALUE;
 
@@ -98,6 +101,13 @@ public record Tuning(
                 diskPercent,
                 new ScanLimits(PAGE_RECORDS, 1),
                 quotaBytes);
+    }
+
+    /** A node has room for about four hints, and for as many items that wait for unresponsive peers. */
+    public Tuning withSmallBacklog() {
+        BusyThresholds small =
+                new BusyThresholds(busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES);
+        return new Tuning(small, frontLoops, memory, diskPercent, scans, quotaBytes);
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {

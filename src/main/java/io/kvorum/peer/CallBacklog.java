@@ -1,0 +1,53 @@
+package io.kvorum.peer;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory of the items that one event loop has queued for all its peers, or sent to them without a response yet.
+ *
+ * <p>Admission control limits the requests in progress, but a request ends once its quorum has responded. What it sent
+ * to a frozen replica stays until the call times out, so each frozen peer would fill queues of its own. Above the limit,
+ * new items for such peers are refused: the other replicas still make the quorum, and a refused write becomes a hint.
+ */
+final class CallBacklog {
+    /** An estimate of the heap for an item's objects and for the callbacks that await its result. */
+    private static final int OBJECT_BYTES = 512;
+
+    /** At this multiple of the limit no queue grows any more, even if its peer responds. */
+    private static final int HARD_LIMIT_FACTOR = 4;
+
+    private final LongSupplier limit;
+    private final BooleanSupplier isAnyPeerResponsive;
+    private long bytes;
+
+    /**
+     * Creates an empty backlog.
+     *
+     * @param isAnyPeerResponsive if no peer is, this node has probably paused itself, and requests need every queue
+     */
+    CallBacklog(LongSupplier limit, BooleanSupplier isAnyPeerResponsive) {
+        this.limit = limit;
+        this.isAnyPeerResponsive = isAnyPeerResponsive;
+    }
+
+    /** Returns the access to this backlog for the queues of one peer. */
+    PeerBatcher.Memory of(BooleanSupplier isResponsive) {
+        return new PeerBatcher.Memory() {
+            @Override
+            public boolean tryTake(int itemBytes, boolean mustQueue) {
+                long max = limit.getAsLong();
+                boolean isRefused = bytes > max
+                        && ((mustQueue && bytes > HARD_LIMIT_FACTOR * max)
+                                || (!isResponsive.getAsBoolean() && isAnyPeerResponsive.getAsBoolean()));
+                bytes += isRefused ? 0 : itemBytes + OBJECT_BYTES;
+                return !isRefused;
+            }
+
+            @Override
+            public void release(int itemBytes) {
+                bytes -= itemBytes + OBJECT_BYTES;
+            }
+        };
+    }
+}
