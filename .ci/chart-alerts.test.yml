@@ -17,6 +17,18 @@ tests:
       - {expr: *pods, eval_time: 18m, exp_samples: &fires [{labels: "{}", value: 1}]}
       - {expr: *pods, eval_time: 40m, exp_samples: *fires}
 
+  - name: a member whose pod is gone raises one alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", namespace="shop", service="store-nodes", instance="store-0"}', values: 1x20}
+      - {series: 'kvorum_peer_reachable{namespace="shop", service="store-nodes", instance="store-0", node="store-0"}', values: 1x20}
+      - {series: 'kvorum_peer_reachable{namespace="shop", service="store-nodes", instance="store-0", node="store-1"}', values: 0x20}
+      - {series: 'kvorum_node_info{namespace="shop", service="store-nodes", instance="store-1", node="store-1"}', values: 1 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="KvorumNodesMissing"}', value: 1}]
+
   - name: a CronJob that has not succeeded in 170 hours raises the alarm, and its next backup ends it
     interval: 1m
     input_series:

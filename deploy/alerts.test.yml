@@ -81,7 +81,7 @@ tests:
       - {alertname: KvorumNodeDown, eval_time: 63m, exp_alerts: []}
       - {alertname: KvorumPeerUnreachable, eval_time: 67m, exp_alerts: []}
 
-  - name: a node that stays away is missed
+  - name: a node that stays away is missed, also if it has never reported its id
     interval: 1m
     input_series:
       - series: up{job="kvorum", instance="kv1"}
@@ -99,9 +99,9 @@ tests:
       - alertname: KvorumPeerUnreachable
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: critical, job: kvorum, instance: kv2, node: node1}
+          - exp_labels: {severity: critical, node: node1}
             exp_annotations:
-              summary: kv2 cannot reach node1
+              summary: "1 of the nodes cannot reach node1: see kvorum cluster status"
               runbook: src/docs/operate/runbook.md#a-node-cannot-reach-a-peer
 
   - name: requests that cannot reach a quorum raise the alarm, what clients do wrong does not

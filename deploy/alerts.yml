@@ -11,8 +11,37 @@
 groups:
   - name: kvorum
     rules:
+      # The id and zone of each target. A node that is down reports nothing, so its last report stays while it is a member.
+      - record: kvorum:node_info
+        expr: >-
+          group by (namespace, service, instance, node, zone) (
+            kvorum_node_info
+            or (
+              last_over_time(kvorum:node_info[1h])
+              unless on (namespace, service, node) kvorum_node_info
+              and on (namespace, service, node) kvorum_peer_reachable
+            )
+          )
+
+      # The nodes of each zone that has several, if most nodes can reach none of them. KvorumZoneDown replaces their own alerts.
+      - record: kvorum:node_in_lost_zone
+        expr: >-
+          kvorum:node_info
+          and on (namespace, service, zone) max by (namespace, service, zone) (
+            kvorum:node_info{zone!=""} * on (namespace, service, node) group_left () avg by (namespace, service, node) (kvorum_peer_reachable)
+          ) < 0.5
+          and on (namespace, service, zone) count by (namespace, service, zone) (kvorum:node_info) > 1
+
+      - alert: KvorumZoneDown
+        expr: count by (namespace, service, zone) (kvorum:node_in_lost_zone)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "All {{ $value }} nodes of zone {{ $labels.zone }} are down or cut off"
+          runbook: src/docs/operate/runbook.md#a-zone-is-down
+
       - alert: KvorumNodeDown
-        expr: up{job="kvorum"} == 0
+        expr: up{job="kvorum"} == 0 unless on (namespace, service, instance) kvorum:node_in_lost_zone
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -23,7 +52,7 @@ groups:
       # for every member, itself included.
       - alert: KvorumNodesMissing
         expr: >-
-          count by (namespace, service) (up{job="kvorum"})
+          count by (namespace, service) (up{job="kvorum"} or on (namespace, service, instance) kvorum:node_in_lost_zone)
           < min by (namespace, service) (count by (namespace, service, instance) (kvorum_peer_reachable))
         for: 5m
         labels: {severity: critical}
@@ -42,17 +71,25 @@ groups:
           summary: "Prometheus finds no nodes{{ with $labels.service }} of {{ . }}{{ end }}"
           runbook: src/docs/operate/runbook.md#nodes-have-vanished
 
+      # One alert for each peer, however many nodes miss it. The alerts above cover a peer that Prometheus cannot scrape either,
+      # and KvorumNodeSick covers all that an isolated node misses.
       - alert: KvorumPeerUnreachable
-        expr: kvorum_peer_reachable == 0
+        expr: >-
+          count by (namespace, service, node) (
+            kvorum_peer_reachable == 0
+            unless on (namespace, service, instance) (kvorum_sick{reason="isolated"} == 1 or kvorum:node_in_lost_zone)
+          )
+          unless on (namespace, service, node) (kvorum:node_info unless on (namespace, service, instance) up{job="kvorum"} == 1)
+          unless on (namespace, service, node) kvorum:node_in_lost_zone
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach {{ $labels.node }}"
+          summary: "{{ $value }} of the nodes cannot reach {{ $labels.node }}: see kvorum cluster status"
           runbook: src/docs/operate/runbook.md#a-node-cannot-reach-a-peer
 
       # The range keeps the alert on through a moment of health, and without the reason it outlasts a change from slow to hung.
       - alert: KvorumNodeSick
-        expr: max without (reason) (max_over_time(kvorum_sick[2m])) == 1
+        expr: max without (reason) (max_over_time(kvorum_sick[2m])) == 1 unless on (namespace, service, instance) kvorum:node_in_lost_zone
         for: 3m
         labels: {severity: critical}
         annotations:

@@ -17,8 +17,11 @@ spec:
     {{- $service := printf "%s-nodes" (include "kvorum.name" .) }}
     - name: kvorum-pods
       rules:
+        # The shared alerts report missing members, so this one is left with the pods that have never joined.
         - alert: KvorumPodsMissing
-          expr: (count(up{job="kvorum",namespace="{{ $namespace }}",service="{{ $service }}"}) or vector(0)) < {{ int .Values.replicas }}
+          expr: >-
+            (count(up{job="kvorum",namespace="{{ $namespace }}",service="{{ $service }}"}) or vector(0)) < {{ int .Values.replicas }}
+            unless on () ALERTS{alertname=~"KvorumNodesMissing|KvorumZoneDown",namespace="{{ $namespace }}",service="{{ $service }}"}
           for: 5m
           labels: {severity: critical, namespace: {{ quote $namespace }}, service: {{ $service }}}
           annotations:

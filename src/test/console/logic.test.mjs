@@ -23,6 +23,18 @@ function resaved(text, from = '', to = '') {
   }, [text, from, to]);
 }
 
+/** The status of 48 nodes, of which every third is in the same zone. */
+function largeStatus(isDown) {
+  const numbers = Array.from({ length: 48 }, (_, index) => index + 1);
+  const unreachable = numbers.filter(isDown).map((number) => `node${number}`);
+  const nodes = numbers.map((number) => ({
+    id: `node${number}`,
+    zone: `z${number % 3}`,
+    ...(isDown(number) ? { state: 'down', epoch: null, detail: `node${number} refuses` } : { state: 'up', epoch: 1, unreachable }),
+  }));
+  return { nodes, joining: [], withoutQuorum: { read: 0, write: 0 }, warnings: [] };
+}
+
 describe('the logic of the console', () => {
   before(async () => {
     browser = await launch();
@@ -102,6 +114,23 @@ describe('the logic of the console', () => {
       joining: [], withoutQuorum: { read: 0, write: 0 }, warnings,
     })).tone;
     assert.deepEqual([await tone([], '0a'), await tone(['A quota is used up.'], '0a'), await tone([], '0b')], ['good', 'warn', 'warn']);
+  });
+
+  it('has one remark for one dead node of 48', async () => {
+    assert.deepEqual(await call('cluster/health.js', 'remarks', largeStatus((number) => number === 17)), ['node17 refuses']);
+  });
+
+  it('has one line for a dead zone, and still names other dead nodes', async () => {
+    const status = largeStatus((number) => number % 3 === 0 || number === 2 || number === 10);
+    assert.equal((await call('cluster/health.js', 'verdict', status)).text,
+      'Zone z0 is down (16 nodes) and node2 and node10 are down. Every key still has a quorum.');
+    assert.deepEqual(await call('cluster/health.js', 'remarks', status), ['node2 refuses (also affected: node3, node6, node9 and 14 more)']);
+  });
+
+  it('has one remark for all that cannot reach the same running node', async () => {
+    const status = largeStatus(() => false);
+    for (const node of status.nodes.slice(2)) node.unreachable = ['node2'];
+    assert.deepEqual(await call('cluster/health.js', 'remarks', status), ['node3, node4, node5 and 43 more cannot reach node2']);
   });
 
   it('warns when keys have no quorum', async () => {

@@ -2,8 +2,10 @@ package io.kvorum.cluster;
 
 import io.kvorum.cluster.ProbeResult.State;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.text.NodeNames;
 import io.kvorum.version.Level;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -248,7 +250,17 @@ public record BootstrapDecision(
         return Topology.initial(Stream.concat(Stream.of(self), peers.stream()).toList());
     }
 
+    /** What the probes found. Of many, it names only a few, and prefers those that the node waits for. */
     private static String details(List<ProbeResult> others) {
+        if (others.size() > NodeNames.MAX_NAMED) {
+            List<ProbeResult> examples = others.stream()
+                    .sorted(Comparator.comparing(one -> one.state() == State.NEW))
+                    .limit(NodeNames.EXAMPLES)
+                    .toList();
+            long ready = others.stream().filter(one -> one.state() == State.NEW).count();
+            return ready + " of " + others.size() + " other nodes are reachable but not yet in a cluster. "
+                    + details(examples);
+        }
         return others.isEmpty()
                 ? "No other nodes have been found so far"
                 : others.stream().map(ProbeResult::detail).collect(Collectors.joining(". "));

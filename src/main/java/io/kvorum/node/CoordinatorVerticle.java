@@ -153,6 +153,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 begun.members().levels(),
                 repair.hintedHandoff(),
                 repair.antiEntropy());
+        ClusterMeters.register(registry, config.node());
         ClusterMeters.register(registry, voters);
         ClusterMeters.register(registry, view.health());
         ClusterMeters.register(registry, membership, config.node().id());

@@ -11,15 +11,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's view of another node: its address, and the failure detector state that all calls to it feed. There is one
  * instance for each node, shared by the links of all loops. Callable from any thread.
  */
 final class Peer {
-    private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
     /**
      * How long a peer that has never responded is presumed to be not yet started. Operators start nodes one by one, and
      * by hand.
@@ -39,6 +36,7 @@ final class Peer {
     private final String node;
     private final PeerHealth health;
     private final Clock clock;
+    private final PeerLog log;
     private final long sinceNanos;
     private volatile String address;
     /** Whether the current outage has been logged. */
@@ -65,11 +63,12 @@ final class Peer {
      */
     record FailedCall(KvorumException why, long beganNanos, boolean wasSlow, boolean metProxy) {}
 
-    Peer(String node, String address, PeerHealth health, Clock clock) {
+    Peer(String node, String address, PeerHealth health, Clock clock, PeerLog log) {
         this.node = node;
         this.address = address;
         this.health = health;
         this.clock = clock;
+        this.log = log;
         this.sinceNanos = clock.nanoTime();
         this.startedNanos = sinceNanos;
     }
@@ -114,7 +113,11 @@ final class Peer {
         isLeftToPings = false;
         // A peer with a hung disk answers each ping and fails each write. The log shows that as one outage.
         if ((reported || !health.reachable()) && !Sickness.DISK_HUNG.wireName().equals(sickness)) {
-            LOG.info("Node {} at {} is reachable{}", node, address, reported ? " again" : "");
+            if (reported) {
+                log.reachableAgain(node, address);
+            } else {
+                log.reachable(node, address);
+            }
             reported = false;
         }
         health.succeeded(clock.nanoTime());
@@ -218,10 +221,10 @@ final class Peer {
         long now = clock.nanoTime();
         if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
-                LOG.info("Node {} at {} is not reachable yet (retrying): {}", node, address, reason);
+                log.notYetReachable(node, address, reason);
             }
         } else if (!reported) {
-            LOG.warn("Node {} at {} is unavailable (retrying with backoff): {}", node, address, reason);
+            log.unavailable(node, address, reason);
             reported = true;
         }
         health.failed(now);

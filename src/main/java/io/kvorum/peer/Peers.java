@@ -28,6 +28,7 @@ import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.ring.Ring;
+import io.kvorum.text.NodeNames;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -62,6 +65,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     private final PeerSettings settings;
     private final PeerHttp http;
     private final CallBacklog backlog;
+    private final PeerLog log;
     private final Membership membership;
     private final IncarnationMonitor incarnationMonitor;
     private final LevelMonitor levelMonitor;
@@ -117,6 +121,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                 entropy,
                 this::observe);
         this.backlog = newBacklog();
+        this.log = new PeerLog(membership::topology);
         connect(membership.topology().nodes());
     }
 
@@ -237,7 +242,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
 
     @Override
     public void changed(Topology after, Ring before, Ring now) {
-        LOG.info("The members at epoch {} are {}", after.epoch(), after.members());
+        log.members(after);
         connect(after.nodes());
         Move next = after.layout().next();
         if (next != null && !next.equals(lastBegun)) {
@@ -260,7 +265,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
 
     private PeerLink newLink(Member member) {
         Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, entropy);
-        Peer peer = new Peer(member.id(), member.address(), new PeerHealth(backoff), clock);
+        Peer peer = new Peer(member.id(), member.address(), new PeerHealth(backoff), clock, log);
         return new PeerLink(peer, http, backlog, clock, soon, settings, this::learnt);
     }
 
@@ -275,23 +280,26 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                 }
             }));
         });
-        return Future.join(pings).otherwiseEmpty().mapEmpty();
+        return Future.join(pings).andThen(ended -> log.flush()).otherwiseEmpty().mapEmpty();
     }
 
     /** Sends the current topology to every member. Completes when all calls have succeeded or failed; never fails. */
     public Future<Void> announce() {
         List<Future<Void>> calls = new ArrayList<>();
         Topology current = membership.topology();
+        SortedMap<String, Throwable> failures = new TreeMap<>(NodeNames.ORDER);
         links.forEach((node, link) -> calls.add(link.send(PeerCalls.LEARN, current, settings.peerTimeoutMillis())
                 .compose(membership::learn)
-                .onFailure(failure -> LOG.info(
-                        "Could not send the member list (epoch {}) to {}; will retry with the next request to"
-                                + " that node. Cause: {}",
-                        current.epoch(),
-                        node,
-                        failure.getMessage()))
+                .onFailure(failure -> failures.put(node, failure))
                 .mapEmpty()));
-        return Future.join(calls).otherwiseEmpty().mapEmpty();
+        return Future.join(calls)
+                .onFailure(any -> LOG.info(
+                        "Could not send the member list (epoch {}) to {}; will retry with the next request. Cause: {}",
+                        current.epoch(),
+                        NodeNames.format(failures.keySet()),
+                        failures.get(failures.firstKey()).getMessage()))
+                .otherwiseEmpty()
+                .mapEmpty();
     }
 
     /** Fetches the topology of the node at the address, unless its epoch and digest show that it holds nothing new. */

@@ -76,7 +76,8 @@ class PeerLinkTest {
                 () -> ForgottenLevels.first("node1"),
                 entropy,
                 (address, seen) -> observed.add(seen));
-        Peer peer = new Peer("node2", "localhost:2", new PeerHealth(new Backoff(1, 1, entropy)), clock);
+        Peer peer = new Peer(
+                "node2", "localhost:2", new PeerHealth(new Backoff(1, 1, entropy)), clock, new PeerLog(() -> topology));
         CallBacklog backlog = new CallBacklog(settings.backlogBytes(), () -> true);
         return new PeerLink(
                 peer, http, backlog, clock, Runnable::run, settings, (address, seen) -> Future.succeededFuture());
@@ -312,7 +313,7 @@ class PeerLinkTest {
     /** The nodes of a new cluster are started one after another. */
     @Test
     void a_peer_that_never_answered_is_worth_a_warning_only_after_a_minute() {
-        try (LoggedLines lines = LoggedLines.of(Peer.class.getName())) {
+        try (LoggedLines lines = LoggedLines.of(PeerLog.class.getName())) {
             pingFails();
             pingFails();
             assertThat(lines.all())
@@ -332,7 +333,7 @@ class PeerLinkTest {
 
     @Test
     void a_peer_that_answered_before_is_worth_a_warning_at_once() {
-        try (LoggedLines lines = LoggedLines.of(Peer.class.getName())) {
+        try (LoggedLines lines = LoggedLines.of(PeerLog.class.getName())) {
             pingFails();
             clock.advanceMillis(10);
             link.ask(PeerCalls.PING, null, 1_000);

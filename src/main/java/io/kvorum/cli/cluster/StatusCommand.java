@@ -10,16 +10,11 @@ import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.text.ListFormat;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,11 +59,8 @@ public final class StatusCommand extends ClientCommand {
     private static String notes(JsonObject status) {
         return LayoutNotes.of(status)
                 + quorum(status)
-                + sick(status)
-                + unreachable(status)
-                + clocks(status)
-                + voting(status)
-                + accounts(status);
+                + new NodeNotes(LayoutText.objects(status, "nodes"), nodes(status))
+                        .all().stream().map("%n%n%s"::formatted).collect(Collectors.joining());
     }
 
     /** A line below the table when some keys cannot be read or written. Nodes before 0.3.0 do not tell. */
@@ -91,103 +83,6 @@ public final class StatusCommand extends ClientCommand {
                         someAreFull ? "responding or have room" : "responding",
                         Figures.percent(read),
                         Figures.percent(write));
-    }
-
-    /** A line below the table for each sick node. The detail of a node without an epoch is the error of the call to it. */
-    private static String sick(JsonObject status) {
-        return nodes(status).stream()
-                .filter(node -> node.getValue("epoch") != null && node.getString("detail") != null)
-                .map(node -> "%n%n%s".formatted(node.getString("detail")))
-                .collect(Collectors.joining());
-    }
-
-    /** A line below the table for each node that cannot reach another, unless that one is down for everybody. */
-    private static String unreachable(JsonObject status) {
-        List<JsonObject> nodes = nodes(status);
-        List<JsonObject> telling = nodes.stream()
-                .filter(node -> node.getJsonArray("unreachable") != null)
-                .toList();
-        // The table already shows whom the asked node does not reach, and is more recent than that node's list.
-        List<String> downForAll = nodes.stream()
-                .filter(node -> "down".equals(node.getString("state")))
-                .map(node -> node.getString("id"))
-                .filter(id -> telling.stream()
-                        .allMatch(node -> node.getBoolean("self", false)
-                                || node.getJsonArray("unreachable").contains(id)))
-                .toList();
-        StringBuilder lines = new StringBuilder();
-        for (JsonObject node : telling) {
-            List<String> ids = node.getJsonArray("unreachable").stream()
-                    .map(String::valueOf)
-                    .filter(id -> !downForAll.contains(id))
-                    .toList();
-            if (!ids.isEmpty()) {
-                lines.append("%n%n%s cannot reach %s. If this persists, check the network between them."
-                        .formatted(node.getString("id"), ListFormat.format(ids)));
-            }
-        }
-        return lines.toString();
-    }
-
-    /** A line below the table for each member whose clock is at fault. */
-    private static String clocks(JsonObject status) {
-        StringBuilder lines = new StringBuilder();
-        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
-            JsonObject node = (JsonObject) member;
-            String warning = clockFault(node);
-            if (warning != null) {
-                lines.append("%n%n%s".formatted(warning));
-            }
-        }
-        return lines.toString();
-    }
-
-    /** Null when there is none. A member that refuses the time in a signature tells no status, only that refusal. */
-    private static String clockFault(JsonObject node) {
-        String silence = node.getString("detail");
-        if (silence != null && silence.contains("set the clocks")) {
-            return "Warning: " + node.getString("id") + " cannot communicate with the node you queried because their"
-                    + " clocks differ too much. Synchronize the clocks (check NTP).";
-        }
-        String detail = node.getJsonObject("clock", new JsonObject()).getString("detail");
-        return detail == null ? null : "Warning for " + node.getString("id") + ": " + detail;
-    }
-
-    /** Lines below the table for the members at which conditional writes wait; those with the same reason share one. */
-    private static String voting(JsonObject status) {
-        Map<String, List<String>> byReason = new TreeMap<>();
-        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
-            JsonObject node = (JsonObject) member;
-            String reason = node.getJsonObject("voting", new JsonObject()).getString("detail");
-            if (reason != null) {
-                byReason.computeIfAbsent(reason, first -> new ArrayList<>()).add(node.getString("id"));
-            }
-        }
-        StringBuilder lines = new StringBuilder();
-        byReason.forEach((reason, ids) -> lines.append(
-                "%n%nConditional writes are unavailable on %s. %s".formatted(ListFormat.format(ids), reason)));
-        return lines.toString();
-    }
-
-    /** A line below the table when the members that answered do not all have the same accounts. */
-    private static String accounts(JsonObject status) {
-        Map<String, List<String>> byDigest = new LinkedHashMap<>();
-        for (Object member : status.getJsonArray("nodes", new JsonArray())) {
-            JsonObject node = (JsonObject) member;
-            if (node.getValue("epoch") != null) {
-                String digest = node.getString("accounts");
-                String label = digest == null ? "no accounts" : "checksum " + digest;
-                byDigest.computeIfAbsent(label, first -> new ArrayList<>()).add(node.getString("id"));
-            }
-        }
-        String groups = byDigest.entrySet().stream()
-                .map(group -> String.join(", ", group.getValue()) + ": " + group.getKey())
-                .collect(Collectors.joining("; "));
-        return byDigest.size() < 2
-                ? ""
-                : ("%n%nAccount settings differ between nodes (%s). Give all nodes the same"
-                                + " access.accountsFile and jwt settings.")
-                        .formatted(groups);
     }
 
     private JsonObject ask() {

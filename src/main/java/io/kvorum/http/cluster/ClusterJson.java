@@ -10,10 +10,12 @@ import io.kvorum.json.JsonBytes;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Token;
+import io.kvorum.text.NodeNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The JSON responses about the cluster's members and ring. */
 public final class ClusterJson {
@@ -59,7 +61,9 @@ public final class ClusterJson {
             json.writeNumberField("epoch", view.ring().epoch());
             json.writeNumberField("vnodes", view.ring().placement().vnodes());
             json.writeObjectFieldStart("shares");
-            for (Map.Entry<String, Double> share : view.ring().shares().entrySet()) {
+            Map<String, Double> shares = new TreeMap<>(NodeNames.ORDER);
+            shares.putAll(view.ring().shares());
+            for (Map.Entry<String, Double> share : shares.entrySet()) {
                 json.writeNumberField(share.getKey(), share.getValue());
             }
             json.writeEndObject();

@@ -24,6 +24,7 @@ import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -107,7 +108,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
 
     private static String described(Move move) {
         TreeSet<String> zones = new TreeSet<>(move.members().zones().values());
-        return "members: " + String.join(", ", move.members().ids())
+        return "members: " + NodeNames.join(move.members().ids())
                 + (zones.isEmpty() ? "" : "; zones: " + String.join(", ", zones))
                 + (move.quorum() == null
                         ? ""

@@ -9,8 +9,10 @@ import io.kvorum.peer.Peers;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.MoveStatus;
+import io.kvorum.text.NodeNames;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,7 @@ public final class ClusterViews {
             members.add(new MemberView(
                     member, self, peers.reachable(member.id()), self ? now() : lastContact(member.id())));
         }
+        members.sort(Comparator.comparing(view -> view.member().id(), NodeNames.ORDER));
         return members;
     }
 

@@ -24,6 +24,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ReadAnswer;
+import io.kvorum.text.NodeNames;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -155,7 +156,7 @@ final class ClusterVoters implements PaxosPorts {
     public void changed(VoterLists lists) {
         LOG.info(
                 "Updated the list of nodes that vote on conditional writes: {}",
-                String.join(", ", lists.inForce().ids()));
+                NodeNames.join(lists.inForce().ids()));
     }
 
     @Override

@@ -60,6 +60,7 @@ final class StatusSummary {
         List<String> warnings = new ArrayList<>(NodeWarnings.of(told()));
         // Omit zone warnings during a layout change, which may be their remedy.
         if (view.move() == null) {
+            ZoneWarnings.missing(layout).ifPresent(warnings::add);
             warnings.addAll(ZoneWarnings.of(layout.ring(), zones));
         }
         return List.copyOf(warnings);

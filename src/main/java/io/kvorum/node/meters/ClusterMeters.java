@@ -5,6 +5,7 @@ import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VotingStatus;
+import io.kvorum.config.NodeConfig;
 import io.kvorum.peer.Peers;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.LevelMonitor;
@@ -19,6 +20,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** The metrics of the cluster as this node sees it: membership, peers, voters, clocks and health. */
@@ -68,6 +70,15 @@ public final class ClusterMeters {
                         .joining()
                         .size())
                 .description("Nodes waiting to become members")
+                .register(registry);
+    }
+
+    /** Registers the metric by which alerts find the id and zone of a scrape target. */
+    public static void register(MeterRegistry registry, NodeConfig node) {
+        Gauge.builder("kvorum.node.info", () -> 1)
+                .description("Always 1; the labels give this node's id and zone")
+                .tag("node", node.id())
+                .tag("zone", Objects.requireNonNullElse(node.zone(), ""))
                 .register(registry);
     }
 

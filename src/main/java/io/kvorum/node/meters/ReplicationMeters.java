@@ -2,6 +2,7 @@ package io.kvorum.node.meters;
 
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -139,7 +140,7 @@ public final class ReplicationMeters implements ReplicationListener {
 
     @Override
     public void comparing(Set<String> nodes) {
-        LOG.info("Starting anti-entropy to repair any missed writes on {}", ListFormat.format(nodes));
+        LOG.info("Starting anti-entropy to repair any missed writes on {}", NodeNames.format(nodes));
     }
 
     @Override
@@ -149,7 +150,7 @@ public final class ReplicationMeters implements ReplicationListener {
         } else {
             LOG.info(
                     "Finished anti-entropy with {} ({} records compared individually, {} repaired)",
-                    ListFormat.format(nodes),
+                    NodeNames.format(nodes),
                     records,
                     repaired);
         }
@@ -198,7 +199,7 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.warn(
                     "Waiting for {} to report which keys were deleted while this node was offline."
                             + " Make sure that every member is running and has free space, and remove any that will not return",
-                    ListFormat.format(awaited));
+                    NodeNames.format(awaited));
         }
     }
 

@@ -4,11 +4,14 @@ import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Topology;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.replication.transfer.TransferListener;
+import io.kvorum.text.NodeNames;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +24,8 @@ public final class TransferMeters implements TransferListener {
 
     private final Counter records;
     private final Counter losses;
+    /** The sources of the current transfer whose failures are logged. A lost zone would fill the log with retries. */
+    private final Set<String> loggedSources = new HashSet<>();
 
     public TransferMeters(MeterRegistry registry, NodeView view) {
         records = Counter.builder("kvorum.transfer.records")
@@ -47,9 +52,10 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
+        loggedSources.clear();
         LOG.info(
                 "Copying {}% of the key space to this node from at least {} of the following nodes: {} (membership epoch {})",
-                String.format(Locale.ROOT, "%.1f", 100 * share), needed, String.join(", ", sources), topology.epoch());
+                String.format(Locale.ROOT, "%.1f", 100 * share), needed, NodeNames.join(sources), topology.epoch());
     }
 
     @Override
@@ -59,7 +65,9 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void sourceFailed(String node, Throwable failure, long retryMillis) {
-        LOG.info("Transfer from {} failed; retrying in {} ms. Cause: {}", node, retryMillis, failure.getMessage());
+        if (loggedSources.contains(node) || (loggedSources.size() < NodeNames.EXAMPLES && loggedSources.add(node))) {
+            LOG.info("Transfer from {} failed; retrying in {} ms. Cause: {}", node, retryMillis, failure.getMessage());
+        }
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.ClusterConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,12 +72,12 @@ final class StartingTopology {
             LOG.info(
                     "This node already belongs to a cluster (members: {}), so cluster.join cannot move it to another."
                             + " That takes an empty data directory",
-                    String.join(", ", topology.memberIds()));
+                    NodeNames.join(topology.memberIds()));
         } else if (!unlisted.isEmpty()) {
             LOG.info(
                     "The stored member list overrides cluster.peers, which omits {}. To remove a member, run"
                             + " \"kvorum cluster leave\"",
-                    ListFormat.format(unlisted));
+                    NodeNames.format(unlisted));
         }
     }
 

@@ -4,6 +4,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.MoveStatus;
 import io.kvorum.ring.RingMembers;
+import io.kvorum.text.NodeNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public record MoveProgress(String summary, Double copied, List<String> waitsFor,
     }
 
     private static String waits(MoveStatus move) {
-        return move.waitsFor().isEmpty() ? "" : ", waiting for " + String.join(", ", move.waitsFor());
+        return move.waitsFor().isEmpty() ? "" : ", waiting for " + NodeNames.join(move.waitsFor());
     }
 
     /** Describes the move by the most significant difference between its layouts. */

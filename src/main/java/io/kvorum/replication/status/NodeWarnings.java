@@ -4,6 +4,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,29 +30,43 @@ public final class NodeWarnings {
         List<String> warnings = new ArrayList<>(usedUp(quotas));
         differing(quotas).ifPresent(warnings::add);
         failedReloads(statuses).ifPresent(warnings::add);
-        new TreeMap<>(statuses)
-                .forEach((id, status) -> oldFiles(id, status.oldFiles()).ifPresent(warnings::add));
+        warnings.addAll(oldFiles(statuses));
         return warnings;
     }
 
-    /**
-     * The warning about old files. It names the files of set-aside keys only after the check, because the check appends
-     * to them.
-     */
-    private static Optional<String> oldFiles(String id, OldFilesStatus status) {
-        if (status == null || (!status.checking() && status.setAsideKeys() == 0)) {
-            return Optional.empty();
+    /** The warnings about old files. Nodes that have set nothing aside so far share one. */
+    private static List<String> oldFiles(Map<String, NodeStatus> statuses) {
+        List<String> warnings = new ArrayList<>();
+        List<String> checking = new ArrayList<>();
+        for (String id : statuses.keySet().stream().sorted(NodeNames.ORDER).toList()) {
+            OldFilesStatus status = statuses.get(id).oldFiles();
+            if (status != null && status.setAsideKeys() > 0) {
+                warnings.add(setAside(id, status));
+            } else if (status != null && status.checking()) {
+                checking.add(id);
+            }
         }
+        if (!checking.isEmpty()) {
+            warnings.add(0, checking(checking));
+        }
+        return warnings;
+    }
+
+    private static String checking(List<String> ids) {
+        return NodeNames.format(ids) + " may have outdated data, and "
+                + (ids.size() == 1 ? "serves no reads until it has" : "serve no reads until they have")
+                + " checked it against the other replicas. If this persists, make sure that every member is running.";
+    }
+
+    /** The warning about set-aside keys. It names their files only after the check, because the check appends to them. */
+    private static String setAside(String id, OldFilesStatus status) {
         String keys = status.setAsideKeys() == 1 ? "1 key" : status.setAsideKeys() + " keys";
         if (status.checking()) {
-            return Optional.of(id + " may have outdated data, and serves no reads until it has checked it against the"
-                    + " other replicas. If this persists, make sure that every member is running, and read its log."
-                    + (status.setAsideKeys() == 0 ? "" : " It has set aside " + keys + " so far."));
+            return checking(List.of(id)) + " It has set aside " + keys + " so far.";
         }
-        return Optional.of(
-                id + " has set aside " + keys + " from outdated data in " + ListFormat.format(status.setAsideFiles())
-                        + ". Most such keys were deleted on purpose. List them with \"kvorum restore FILE --dry-run\", restore any"
-                        + " that you need with \"kvorum restore FILE --key KEY\", and then delete the file.");
+        return id + " has set aside " + keys + " from outdated data in " + ListFormat.format(status.setAsideFiles())
+                + ". Most such keys were deleted on purpose. List them with \"kvorum restore FILE --dry-run\", restore any"
+                + " that you need with \"kvorum restore FILE --key KEY\", and then delete the file.";
     }
 
     private static List<String> usedUp(SortedMap<String, List<QuotaStatus>> quotas) {
@@ -63,7 +78,7 @@ public final class NodeWarnings {
                         .computeIfAbsent(quota.prefix(), first -> new ArrayList<>())
                         .add(id)));
         return nodesByPrefix.entrySet().stream()
-                .map(full -> name(full.getKey()) + " is used up on " + ListFormat.format(full.getValue())
+                .map(full -> name(full.getKey()) + " is used up on " + NodeNames.format(full.getValue())
                         + ", so writes that need more space are rejected. Delete keys or increase storage.quotas.")
                 .toList();
     }
@@ -90,7 +105,7 @@ public final class NodeWarnings {
             return Optional.empty();
         }
         String limits = nodesByLimit.entrySet().stream()
-                .map(group -> String.join(", ", group.getValue()) + ": " + group.getKey())
+                .map(group -> NodeNames.join(group.getValue()) + ": " + group.getKey())
                 .collect(Collectors.joining("; "));
         return Optional.of(
                 name(prefix) + " differs between nodes (" + limits + "). Give all nodes the same storage.quotas.");
@@ -120,7 +135,7 @@ public final class NodeWarnings {
                 ? Optional.empty()
                 : Optional.of(
                         "A configuration, account, secret or certificate file failed to reload on "
-                                + ListFormat.format(ids)
+                                + NodeNames.format(ids)
                                 + ", so its previous contents still apply. Search the log for \"Reload failed\", and correct the file.");
     }
 }

@@ -1,16 +1,40 @@
 package io.kvorum.replication.status;
 
+import io.kvorum.replication.Layout;
 import io.kvorum.ring.Ring;
+import io.kvorum.text.NodeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Warnings about zones that protect less than their configuration suggests. */
+/** Warnings about zones that are missing, or that protect less than their configuration suggests. */
 public final class ZoneWarnings {
     private static final String COMMAND = "\"kvorum cluster set --zones on\"";
 
+    /** With fewer nodes, nobody expects a cluster of three replicas to survive two failures. */
+    private static final int LARGE_CLUSTER = 6;
+
     private ZoneWarnings() {}
+
+    /**
+     * The warning for a large cluster without zones whose reads tolerate one failure. Any two of its nodes share some
+     * keys, and lists and prefix watches need a quorum for every key.
+     */
+    public static Optional<String> missing(Layout layout) {
+        Ring ring = layout.ring();
+        boolean isExposed = ring.members().zones().isEmpty()
+                && ring.nodes().size() >= LARGE_CLUSTER
+                && layout.spec().n() - layout.spec().r() == 1;
+        return isExposed
+                ? Optional.of("Without zones, any two failed nodes of the "
+                        + ring.nodes().size() + " stop lists and prefix watches, and requests for the keys"
+                        + " that both hold. With three zones, a whole zone may fail: set node.zone on every node, and run "
+                        + COMMAND
+                        + ". Or keep more replicas with \"kvorum cluster set --n 5\".")
+                : Optional.empty();
+    }
 
     /**
      * Returns one warning for each finding, with its remedy.
@@ -24,16 +48,7 @@ public final class ZoneWarnings {
                     ? List.of(unused(ring, named))
                     : List.of();
         }
-        List<String> warnings = new ArrayList<>();
-        for (String id : ring.nodes()) {
-            if (named.containsKey(id) && !named.get(id).equals(placed.get(id))) {
-                warnings.add(id + " is configured with node.zone=" + named.get(id) + ", but "
-                        + (placed.containsKey(id)
-                                ? "the cluster has it assigned to " + placed.get(id) + ". Correct"
-                                : "the cluster has not assigned it to a zone. Remove")
-                        + " node.zone, or run " + COMMAND + " to use the new zone and rebalance.");
-            }
-        }
+        List<String> warnings = new ArrayList<>(misplaced(ring, named));
         List<String> holdingQuorum = holdingQuorum(ring, placed);
         if (!holdingQuorum.isEmpty()) {
             warnings.add("Some keys have a majority of their replicas in a single zone ("
@@ -51,13 +66,34 @@ public final class ZoneWarnings {
         return warnings;
     }
 
+    /** The warnings about nodes that name another zone than the ring has for them. Many such nodes share one. */
+    private static List<String> misplaced(Ring ring, Map<String, String> named) {
+        Map<String, String> placed = ring.members().zones();
+        List<String> ids = ring.nodes().stream()
+                .filter(id -> named.containsKey(id) && !named.get(id).equals(placed.get(id)))
+                .sorted(NodeNames.ORDER)
+                .toList();
+        if (ids.size() > NodeNames.EXAMPLES) {
+            return List.of(
+                    NodeNames.format(ids) + " are configured with other zones than the cluster has assigned to them."
+                            + " Correct node.zone, or run " + COMMAND + " to use the new zones and rebalance.");
+        }
+        return ids.stream()
+                .map(id -> id + " is configured with node.zone=" + named.get(id) + ", but "
+                        + (placed.containsKey(id)
+                                ? "the cluster has it assigned to " + placed.get(id) + ". Correct"
+                                : "the cluster has not assigned it to a zone. Remove")
+                        + " node.zone, or run " + COMMAND + " to use the new zone and rebalance.")
+                .toList();
+    }
+
     private static String unused(Ring ring, Map<String, String> named) {
         List<String> nameless =
                 ring.nodes().stream().filter(id -> !named.containsKey(id)).toList();
         if (nameless.isEmpty()) {
             return "Nodes have zones configured, but zone-aware replica placement is off. Run " + COMMAND + ".";
         }
-        return "Zone-aware replica placement is off, and these nodes have no zone: " + String.join(", ", nameless)
+        return "Zone-aware replica placement is off, and these nodes have no zone: " + NodeNames.join(nameless)
                 + ". Set node.zone on them, then run " + COMMAND + ".";
     }
 

@@ -1,5 +1,5 @@
 // What a status means, in words.
-import { counted, list, percent } from '../ui/format.js';
+import { counted, list, nodeNames, percent } from '../ui/format.js';
 
 /** @typedef {import('../node/types.js').Status} Status */
 /** @typedef {import('../node/types.js').Member} Member */
@@ -22,9 +22,49 @@ function hasFailed(state) {
   return state === 'down' || SICK.has(state);
 }
 
-/** @param {string} state */
-function inWords(state) {
-  return SICK.get(state) ?? `is ${state === 'older-version' ? 'of an older version' : state}`;
+/** Up to this many nodes with the same finding get a remark each. */
+const MAX_SEPARATE = 3;
+
+/**
+ * @param {string} state
+ * @param {number} nodes how many are in that state
+ */
+function inWords(state, nodes) {
+  const words = SICK.get(state) ?? `is ${state === 'older-version' ? 'of an older version' : state}`;
+  return nodes === 1 ? words : words.replace(/^is/, 'are').replace(/^has/, 'have');
+}
+
+/**
+ * Groups members by a text, without those that have none.
+ * @param {Member[]} members
+ * @param {(member: Member) => string | null | undefined} keyOf
+ */
+function groups(members, keyOf) {
+  /** @type {Map<string, Member[]>} */
+  const found = new Map();
+  for (const member of members) {
+    const key = keyOf(member);
+    if (key) found.set(key, [...found.get(key) ?? [], member]);
+  }
+  return [...found];
+}
+
+/** @param {Member[]} members */
+function names(members) {
+  return nodeNames(members.map(({ id }) => id));
+}
+
+/**
+ * One clause for each zone that is down, and one for the other nodes of each state.
+ * @param {Member[]} nodes
+ */
+function unwellNodes(nodes) {
+  const lost = groups(nodes, ({ zone }) => zone).filter(([, inZone]) => inZone.length > 1 && inZone.every(({ state }) => state === 'down'));
+  const others = nodes.filter(({ state, zone }) => state !== 'up' && !lost.some(([name]) => name === zone));
+  return [
+    ...lost.map(([zone, inZone]) => `Zone ${zone} is down (${inZone.length} nodes)`),
+    ...groups(others, ({ state }) => state).map(([state, alike]) => `${names(alike)} ${inWords(state, alike.length)}`),
+  ];
 }
 
 /**
@@ -54,7 +94,7 @@ function lackOfQuorum({ nodes, withoutQuorum: { read, write } }) {
  */
 export function verdict(status) {
   const { nodes, withoutQuorum } = status;
-  const unwell = nodes.filter(({ state }) => state !== 'up').map(({ id, state }) => `${id} ${inWords(state)}`);
+  const unwell = unwellNodes(nodes);
   if (withoutQuorum.read > 0 || withoutQuorum.write > 0) {
     const lacking = lackOfQuorum(status);
     return { tone: 'bad', text: unwell.length > 0 ? `${list(unwell)}. ${lacking}` : lacking };
@@ -77,15 +117,38 @@ export function tolerance({ tolerates, nodes }) {
 }
 
 /**
- * Who cannot reach whom, by each member's own account.
+ * Whom each member cannot reach, by its own account. That others miss a node which is down goes without saying, unless one reaches it.
+ * @param {Status} status
+ * @returns {Map<string, string[]>} by the id of the caller
+ */
+export function missed({ nodes, joining }) {
+  const members = [...nodes, ...joining];
+  const telling = members.filter(({ unreachable }) => unreachable);
+  const downForAll = members.filter(({ id, state }) => state === 'down' && telling.every(({ self, unreachable }) => self || unreachable?.includes(id)));
+  return new Map(telling.map(({ id, unreachable }) => [id, (unreachable ?? []).filter((target) => !downForAll.some((down) => down.id === target))]));
+}
+
+/**
+ * Who cannot reach whom. Members that miss the same nodes share a sentence.
  * @param {Status} status
  */
-function cuts({ nodes, joining }) {
-  const members = [...nodes, ...joining];
-  return members.flatMap((target) => {
-    const callers = members.filter(({ unreachable }) => unreachable?.includes(target.id)).map(({ id }) => id);
-    return callers.length > 0 ? [`${list(callers)} cannot reach ${target.id}`] : [];
-  });
+function cuts(status) {
+  const targets = missed(status);
+  const alike = groups([...status.nodes, ...status.joining], ({ id }) => targets.get(id)?.toSorted().join(' ')).map(([, callers]) => callers);
+  const unlisted = alike.slice(2 * MAX_SEPARATE).flat();
+  return [
+    ...alike.slice(0, 2 * MAX_SEPARATE).map((callers) => `${names(callers)} cannot reach ${nodeNames(targets.get(callers[0].id) ?? [])}`),
+    ...(unlisted.length > 0 ? [`${names(unlisted)} cannot reach some nodes either`] : []),
+  ];
+}
+
+/**
+ * The finding of each member or, if there are many, that of the first with the names of the others.
+ * @param {Member[]} alike
+ * @param {(member: Member) => string} finding
+ */
+function eachOrExample(alike, finding) {
+  return alike.length > MAX_SEPARATE ? [`${finding(alike[0])} (also affected: ${names(alike.slice(1))})`] : alike.map(finding);
 }
 
 /**
@@ -97,8 +160,9 @@ export function remarks(status) {
   const accounts = new Set(members.filter(({ epoch }) => epoch !== null).map((member) => member.accounts));
   return [
     ...cuts(status),
-    ...members.flatMap(({ detail }) => detail ?? []),
-    ...members.flatMap(({ id, voting, clock }) => [voting?.detail, clock?.detail].flatMap((text) => (text ? [`${id}: ${text}`] : []))),
+    ...groups(members, ({ state, detail }) => detail && state).flatMap(([, alike]) => eachOrExample(alike, ({ detail }) => `${detail}`)),
+    ...groups(members, ({ voting }) => voting?.detail).map(([reason, alike]) => `${names(alike)}: ${reason}`),
+    ...eachOrExample(members.filter(({ clock }) => clock?.detail), ({ id, clock }) => `${id}: ${clock?.detail}`),
     ...(accounts.size > 1 ? ['Account settings differ between nodes. Give all nodes the same access.accountsFile and jwt settings.'] : []),
     ...status.warnings,
   ];

@@ -6,11 +6,13 @@ import { Card, Failure, Loading, Notice } from '../ui/parts.js';
 import { h } from '../ui/preact.js';
 import { href } from '../ui/route.js';
 import { Commands } from './commands.js';
-import { markOf, remarks, tolerance, toneOf, verdict } from './health.js';
+import { markOf, missed, remarks, tolerance, toneOf, verdict } from './health.js';
 import { Members } from './members.js';
 import { Plots } from './plots.js';
 
 const EVERY_MS = 2000;
+/** Among more nodes, a line between every two would hide the broken ones. */
+const MAX_FULLY_LINKED = 12;
 
 /** @typedef {import('../node/types.js').Status} Status */
 
@@ -84,19 +86,27 @@ function Quorums({ status }) {
   return h('ul', { class: 'figures' }, figures.map(([figure, meaning]) => h('li', { class: 'card' }, h('strong', null, figure), ' ', meaning)));
 }
 
+/** @param {Status} status */
+function links(status) {
+  const members = [...status.nodes, ...status.joining];
+  const isSmall = members.length <= MAX_FULLY_LINKED;
+  const targets = isSmall ? new Map(members.map(({ id, unreachable }) => [id, unreachable])) : missed(status);
+  const all = members.flatMap((one, index) => members.slice(0, index).map((other) => ({
+    from: one.id,
+    to: other.id,
+    broken: Boolean(targets.get(one.id)?.includes(other.id) || targets.get(other.id)?.includes(one.id)),
+  })));
+  return isSmall ? all : all.filter(({ broken }) => broken);
+}
+
 /** @param {{status: Status, colour: (id: string) => string}} props */
 function Ring({ status, colour }) {
   /** @type {{data: import('../node/types.js').Ring | null}} */
   const { data: ring } = usePolled((signal) => getJson({ path: 'cluster/ring' }, signal), null, [status.epoch]);
   const members = [...status.nodes, ...status.joining];
   const nodes = members.map((member) => ({ ...member, tone: toneOf(member), mark: markOf(member), caption: member.state }));
-  const links = members.flatMap((one, index) => members.slice(0, index).map((other) => ({
-    from: one.id,
-    to: other.id,
-    broken: Boolean(one.unreachable?.includes(other.id) || other.unreachable?.includes(one.id)),
-  })));
   return h(Card, { title: 'The ring', aside: h('a', { href: href('explain') }, 'Find a key on it') },
-    h(RingPicture, { label: `The ring of ${counted(members.length, 'node')}`, nodes, tokens: ring?.tokens ?? [], colour, links }),
+    h(RingPicture, { label: `The ring of ${counted(members.length, 'node')}`, nodes, tokens: ring?.tokens ?? [], colour, links: links(status) }),
     h('p', { class: 'muted' }, 'Each key hashes to a point on the ring. ',
       status.layout.n === 1 ? 'The next node clockwise keeps it. ' : `The next ${status.layout.n} nodes clockwise${status.layout.zones ? ', spread over the zones,' : ''} keep it. `,
       'There is no leader: any node takes any request.'));

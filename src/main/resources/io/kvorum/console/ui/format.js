@@ -44,6 +44,15 @@ export function list(words) {
 }
 
 /**
+ * Lists nodes so that node2 comes before node10. Of more than six it names three.
+ * @param {string[]} ids
+ */
+export function nodeNames(ids) {
+  const sorted = ids.map(String).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return list(sorted.length > 6 ? [...sorted.slice(0, 3), `${sorted.length - 3} more`] : sorted);
+}
+
+/**
  * Spells out the characters that cannot be seen or that reorder their neighbours, so that one key cannot pass for another.
  * @param {string} text
  */

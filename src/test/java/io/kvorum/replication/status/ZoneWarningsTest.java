@@ -56,4 +56,25 @@ class ZoneWarningsTest {
                 .asString()
                 .startsWith("b1 is configured with node.zone=typo, but the cluster has it assigned to b.");
     }
+
+    @Test
+    void from_six_nodes_on_a_cluster_without_zones_hears_what_two_failures_stop() {
+        String six = "a1 a2 b1 b2 c1 c2";
+
+        assertThat(ZoneWarnings.missing(Layouts.of(3, six, false)).orElseThrow())
+                .startsWith("Without zones, any two failed nodes of the 6 stop lists and prefix watches");
+        assertThat(ZoneWarnings.missing(Layouts.of(3, "a1 a2 b1 b2 c1", false))).isEmpty();
+        assertThat(ZoneWarnings.missing(Layouts.of(3, six, true))).isEmpty();
+        assertThat(ZoneWarnings.missing(Layouts.of(5, six, false))).isEmpty();
+    }
+
+    @Test
+    void many_members_that_name_another_zone_share_one_warning() {
+        Ring ring = Layouts.of(3, "a1 a2 b1 b2 c1 c2", true).ring();
+
+        assertThat(ZoneWarnings.of(ring, Map.of("a1", "x", "a2", "x", "b1", "y", "b2", "y")))
+                .singleElement()
+                .asString()
+                .startsWith("a1, a2, b1 and b2 are configured with other zones");
+    }
 }
