@@ -24,6 +24,7 @@ public final class Violation extends AssertionError {
         EVENTS_NEVER_GO_BACK("the events of a followed key never go back"),
         SYNCED_IS_TRUE("at synced a follower has all that was acknowledged before the mark"),
         NEVER_SILENT("a follower hears synced or stale every 5 seconds"),
+        FOLLOWING_NEEDS_ONLY_REPLICAS("a key is followed without a break, however many other nodes are dead"),
         MIRROR_BECOMES_EQUAL("a mirror becomes equal to the replicas, and reads then stop"),
         ONE_DOT_ONE_VALUE("one dot never names two values"),
         REPLICAS_AGREE("after healing and reading all replicas are alike"),

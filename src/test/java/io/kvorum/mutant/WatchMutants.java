@@ -14,6 +14,9 @@ final class WatchMutants {
     private static final String RESUMPTION = "replication/watch/Resumption.java";
     private static final String SCHEDULES = "sim.watch.WatchSchedulesTest#";
     private static final String EVENTS = "sim.watch.WatchEventsTest#";
+    private static final String SCOPE = "replication/watch/WatchScope.java";
+    private static final String KEY_MEMBERS = "filter.exact() ? layout.replicas(filter.prefix()) : layout.nodes()";
+    private static final String KEYS = "sim.watch.KeyWatchSchedulesTest#";
     private static final String OVERFLOW =
             SCHEDULES + "put_and_delete_that_a_full_journal_dropped_are_found_by_a_sweep";
     private static final String RESUMED = EVENTS + "resumed_follower_hears_only_what_it_missed";
@@ -37,6 +40,17 @@ final class WatchMutants {
                             "for (Notice notice : polled.notices()) {",
                             "for (Notice notice : node.equals(context.settings().self()) ? polled.notices() : List.<Notice>of()) {")
                     .caughtByTest(SCHEDULES + "write_on_one_replica_is_heard", "the write must miss the serving node"),
+            Mutant.of("key-subscribes-everywhere", "A watch of one key subscribes at all members.")
+                    .in(SCOPE, KEY_MEMBERS, "layout.nodes()")
+                    .caughtByTest(KEYS + "long_poll_costs_the_same_at_9_nodes_as_at_6", "the calls must be counted"),
+            Mutant.of("key-stays-at-former-replicas", "A view keeps its members when the layout changes.")
+                    .in(
+                            VIEW,
+                            "marks.cancel();\n        subscribeTo(scope().members());",
+                            "marks.cancel(); subscribeTo(members);")
+                    .caughtByTest(
+                            KEYS + "follower_hears_the_replica_that_an_immediate_join_gave_its_key",
+                            "only the new replica may have the write"),
             Mutant.of("overflow-brings-no-sweep", "Nothing replaces the notices that a full journal dropped.")
                     .in(SUBSCRIPTION, "follows(ofJournal) && sweptFrom < upTo", "false")
                     .caughtByTest(OVERFLOW, "only the full journal may have the write"),
@@ -117,6 +131,17 @@ final class WatchMutants {
                     .caughtByTest(
                             SCHEDULES + "member_that_still_receives_its_keys_does_not_count",
                             "a member must be down during a join"),
+            Mutant.of("key-needs-every-range", "A watch of one key needs replicas of all keys.")
+                    .in(SCOPE, KEY_MEMBERS, "layout.nodes()")
+                    .in(SCOPE, "if (!filter.exact()) {", "if (true) {")
+                    .caughtByTest(
+                            "sim.WatchSimulationTest#key_is_followed_in_a_large_cluster_with_zones_although_most_nodes_are_dead",
+                            "two nodes that are not its replicas must be dead"),
+            Mutant.of("isolation-ends-every-watch", "An isolated node also ends the watches whose replicas it reaches.")
+                    .in("replication/watch/Watches.java", "!view.scope().isCoveredBy(reached)", "true")
+                    .caughtByTest(
+                            KEYS + "key_is_followed_at_an_isolated_node_that_reaches_two_of_its_replicas",
+                            "half of the members must be dead"),
             Mutant.of("follower-begins-at-old-mark", "A follower begins behind a mark that was made before it came.")
                     .in(
                             "replication/watch/Followers.java",

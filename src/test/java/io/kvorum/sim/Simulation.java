@@ -240,6 +240,7 @@ final class Simulation {
         Simulation simulation =
                 new Simulation(seed, plan.settings(), plan.config(), plan.faults(), plan.upgrade(), log);
         simulation.cluster.log(plan::toString);
+        plan.nameZones(simulation.cluster);
         simulation.watching = new WatchLoad(simulation.cluster, plan, new Random(seed * Upgrade.SPREAD + 5));
         simulation.comeUp(tuning.withAmpleMemory());
         simulation.cluster.lostVotes().watch();
@@ -250,6 +251,7 @@ final class Simulation {
         }
         simulation.watching.judgeEnd(simulation.anyMember());
         simulation.judgeRoom();
+        simulation.watching.judgeOutage(simulation.members());
         return simulation.report();
     }
 

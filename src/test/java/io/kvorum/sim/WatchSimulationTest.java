@@ -3,6 +3,8 @@ package io.kvorum.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.watch.WatchPlan;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,16 @@ class WatchSimulationTest {
                         "follower heard stale",
                         "follower resumed without resync",
                         "final mirror judged");
+    }
+
+    @Test
+    @Tag("long")
+    void key_is_followed_in_a_large_cluster_with_zones_although_most_nodes_are_dead() {
+        long seed = LongStream.iterate(1, next -> next + 1)
+                .filter(next -> WatchPlan.draw(next).hasZones())
+                .findFirst()
+                .orElseThrow();
+        SeedTest.requireInSomeTuning(Simulation::runWatching, seed, "key followed by a minority");
     }
 
     @Test

@@ -140,10 +140,7 @@ final class HealthMonitor implements Subsystem {
         LOG.warn("{} Health status: {}", confirmed.describe(self), confirmed.wireName());
         if (confirmed == Sickness.ISOLATED) {
             peers.probeOnlyByPings();
-            QuorumSpec spec = view.layout().spec();
-            if (count(node -> !peers.reachable(node)) > spec.n() - spec.monotonicR()) {
-                watches.cutOff();
-            }
+            watches.cutOff(peers::reachable);
         }
     }
 

@@ -56,8 +56,8 @@ final class JournalFeed {
         /** Keys have changed in the given journal, or the feed's position in it has advanced. */
         void polled(String node, long journal, Polled polled);
 
-        /** The member has a journal that the views do not know yet, or is responding again. */
-        void found(String node);
+        /** The member has a journal that the views may not know yet, or is responding again. */
+        void found(String node, long journal);
 
         /** The member has stopped responding. */
         void lost(String node);
@@ -127,7 +127,7 @@ final class JournalFeed {
             completeUpTo = position;
         }
         if (isNew || wasLost) {
-            listener.found(node);
+            listener.found(node, journal);
         }
         advanceMarks();
     }

@@ -3,7 +3,6 @@ package io.kvorum.replication.watch;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.Layout;
 import io.kvorum.replication.watch.JournalFeed.Renewal;
 import io.kvorum.replication.watch.JournalMessages.Position;
 import io.kvorum.ring.KeyRanges;
@@ -24,10 +23,10 @@ import java.util.TreeMap;
  * One attempt to prove that a view has every write that was acknowledged before the attempt began.
  *
  * <ol>
- *   <li>Ask all members for their journal positions, and receive their notices up to there.
+ *   <li>Ask the view's members for their journal positions, and receive their notices up to there.
  *   <li>Note the keys that are dirty at that point.
  *   <li>A member counts once each of those keys has been settled for it. The mark succeeds when all members count or,
- *       after a short wait for slow members, when the counting members cover every key.
+ *       after a short wait for slow members, when the counting members cover every watched key.
  * </ol>
  */
 final class Mark {
@@ -41,7 +40,7 @@ final class Mark {
 
     private final View view;
     private final WatchContext context;
-    private final Layout layout;
+    private final WatchScope scope;
     private final long began;
     private final long beganMillis;
     private final Promise<Result> result = Promise.promise();
@@ -67,7 +66,7 @@ final class Mark {
      */
     record Result(
             long began,
-            Layout layout,
+            WatchScope scope,
             Map<String, KeyRanges> holding,
             List<Position> positions,
             long beganMillis,
@@ -77,7 +76,7 @@ final class Mark {
     Mark(View view, WatchContext context) {
         this.view = view;
         this.context = context;
-        this.layout = context.cluster().layout();
+        this.scope = view.scope();
         this.began = view.step();
         this.beganMillis = context.clock().wallMillis();
     }
@@ -92,8 +91,8 @@ final class Mark {
             alarm = context.scheduler().after(LIMIT_MILLIS - PATIENCE_MILLIS, this::giveUp);
             advance();
         });
-        silent.addAll(layout.nodes());
-        for (String node : layout.nodes()) {
+        silent.addAll(view.members());
+        for (String node : view.members()) {
             view.subscription(node).renew().onComplete((renewal, failure) -> {
                 silent.remove(node);
                 if (failure != null) {
@@ -187,7 +186,7 @@ final class Mark {
     }
 
     private boolean isEnough(List<String> members, int possible) {
-        return (members.size() == possible || !isPatient) && context.covers(layout, holding(members));
+        return (members.size() == possible || !isPatient) && scope.isCoveredBy(holding(members));
     }
 
     private Map<String, KeyRanges> holding(Collection<String> members) {
@@ -219,7 +218,7 @@ final class Mark {
                 .toList();
         result.complete(new Result(
                 began,
-                layout,
+                scope,
                 holding(counting),
                 positions,
                 beganMillis,
@@ -228,15 +227,14 @@ final class Mark {
     }
 
     private void failIfHopeless() {
-        if (silent.isEmpty() && !context.covers(layout, holding(answered.keySet()))) {
-            int required = layout.spec().monotonicR();
+        if (silent.isEmpty() && !scope.isCoveredBy(holding(answered.keySet()))) {
             result.fail(new KvorumException(
                     FailureCode.READ_QUORUM_UNAVAILABLE,
-                    "Too few replicas are available for the watch: needed " + required + " for each key, but "
+                    "Too few replicas are available for the watch: needed " + scope.required() + ", but "
                             + (answered.isEmpty() ? "none" : "only " + ListFormat.format(answered.keySet()))
                             + " responded successfully"
                             + (lastFailure == null ? "" : ". Last error: " + lastFailure.getMessage()),
-                    Map.of("required", required)));
+                    Map.of("required", scope.layout().spec().monotonicR())));
         }
     }
 

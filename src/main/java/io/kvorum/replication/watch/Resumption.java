@@ -1,5 +1,6 @@
 package io.kvorum.replication.watch;
 
+import io.kvorum.replication.watch.JournalMessages.Position;
 import io.kvorum.replication.watch.JournalMessages.Replay;
 import io.kvorum.replication.watch.JournalMessages.Replayed;
 import io.kvorum.replication.watch.JournalMessages.Reply;
@@ -28,18 +29,16 @@ final class Resumption {
     record Missed(String key, boolean expired) {}
 
     /**
-     * Yields the missed keys, or an empty result if the journals that reach back to the id do not cover every key.
+     * Yields the missed keys, or an empty result if the journals that reach back to the id do not cover every watched key.
      * Never fails.
      */
     static Future<Optional<List<Missed>>> find(View view, WatchContext context, WatchId id, Mark.Result mark) {
-        Replay request = new Replay(
-                view.filter(), id.positions(), id.endsMillis(), context.clock().latestMillis());
         Map<String, KeyRanges> vouching = new HashMap<>();
         Set<String> keys = new TreeSet<>();
         List<Future<Reply>> replies = new ArrayList<>();
         mark.holding()
                 .forEach((node, held) ->
-                        replies.add(view.subscription(node).feed().list(request).onSuccess(reply -> {
+                        replies.add(replay(view, context, id, node).onSuccess(reply -> {
                             Replayed replayed = (Replayed) reply.answer();
                             if (replayed.whole()) {
                                 vouching.put(node, held);
@@ -47,9 +46,20 @@ final class Resumption {
                             }
                         })));
         return Future.join(replies)
-                .transform(all -> view.isOpen() && context.covers(mark.layout(), vouching)
+                .transform(all -> view.isOpen() && mark.scope().isCoveredBy(vouching)
                         ? checked(view, keys).map(Optional::of)
                         : Future.succeededFuture(Optional.empty()));
+    }
+
+    /** Sends a member only its own position, or the bytes of a resume would grow with the square of the members. */
+    private static Future<Reply> replay(View view, WatchContext context, WatchId id, String node) {
+        Subscription member = view.subscription(node);
+        List<Position> own = id.positions().stream()
+                .filter(position -> member.follows(position.journal()))
+                .toList();
+        return member.feed()
+                .list(new Replay(
+                        view.filter(), own, id.endsMillis(), context.clock().latestMillis()));
     }
 
     /**

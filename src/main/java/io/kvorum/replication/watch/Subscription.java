@@ -31,6 +31,8 @@ final class Subscription {
     private KeyRanges held = KeyRanges.ALL;
     /** Numbers the sweeps, so that the pages of an abandoned sweep are dropped. */
     private int sweep;
+    /** Completes when the member has responded to the last renewal, or has failed to. */
+    private Future<Renewal> lastRenewal = Future.succeededFuture();
 
     /** How far the sweep of the member has progressed. */
     private enum State {
@@ -91,9 +93,22 @@ final class Subscription {
 
     /** Renews the subscription, and starts a sweep if it was interrupted. */
     Future<Renewal> renew() {
-        return feed.subscribe(view.filter()).onSuccess(renewal -> {
-            if (view.subscription(node) == this) {
-                renewed(renewal);
+        lastRenewal = feed.subscribe(view.filter()).andThen(renewal -> {
+            if (renewal.succeeded() && view.subscription(node) == this) {
+                renewed(renewal.result());
+            }
+        });
+        return lastRenewal;
+    }
+
+    /**
+     * Requests a mark, which subscribes to the journal that a poll has found, unless a renewal does that anyway. The
+     * first poll of a new feed runs beside the view's first renewal, and would otherwise double its cost.
+     */
+    void found(long ofJournal) {
+        lastRenewal.onComplete(ended -> {
+            if (view.subscription(node) == this && !follows(ofJournal)) {
+                view.mark();
             }
         });
     }

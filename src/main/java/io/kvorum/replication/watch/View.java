@@ -32,12 +32,16 @@ final class View {
 
     private final KeyFilter filter;
     private final WatchContext context;
+    private final JournalFeeds feeds;
     private final Consumer<View> closed;
     private final ViewKeys keys;
     private final Followers followers;
     private final Marks marks;
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
     private final Map<String, DirtyKey> dirty = new LinkedHashMap<>();
+    /** The members that have a subscription, in the order of the layout. */
+    private List<String> members = List.of();
+
     private Scheduler.Cancellable endAlarm = () -> {};
     private long endAlarmMillis = Expiry.NEVER_MILLIS;
     private long steps;
@@ -48,14 +52,15 @@ final class View {
      *
      * @param closed called when the view has closed
      */
-    View(KeyFilter filter, WatchContext context, Map<String, JournalFeed> feeds, Consumer<View> closed) {
+    View(KeyFilter filter, WatchContext context, JournalFeeds feeds, Consumer<View> closed) {
         this.filter = filter;
         this.context = context;
+        this.feeds = feeds;
         this.closed = closed;
         this.keys = new ViewKeys(context.memory());
         this.followers = new Followers(this, context);
         this.marks = new Marks(this, context);
-        feeds.forEach((node, feed) -> subscriptions.put(node, new Subscription(this, node, feed, context)));
+        subscribeTo(scope().members());
         context.memory().add(BYTES);
     }
 
@@ -84,7 +89,28 @@ final class View {
         return ++steps;
     }
 
-    /** The subscription at a member. Null for a node that is not a member, and once the view is closed. */
+    /** What the view depends on in the current layout. */
+    WatchScope scope() {
+        return new WatchScope(filter, context.cluster().layout());
+    }
+
+    /** The members that the view listens to. */
+    List<String> members() {
+        return members;
+    }
+
+    /** Replaces all subscriptions with new ones at exactly the given members. */
+    private void subscribeTo(List<String> wanted) {
+        subscriptions.values().forEach(Subscription::reset);
+        subscriptions.clear();
+        for (String node : wanted) {
+            subscriptions.put(node, new Subscription(this, node, feeds.acquire(node, this), context));
+        }
+        members.stream().filter(node -> !subscriptions.containsKey(node)).forEach(node -> feeds.release(node, this));
+        members = wanted;
+    }
+
+    /** The subscription at a member. Null for a node that is not among {@link #members}, and once the view is closed. */
     Subscription subscription(String node) {
         return subscriptions.get(node);
     }
@@ -92,7 +118,8 @@ final class View {
     /** The replicas of the key that the view listens to. */
     List<String> replicas(String key) {
         return context.cluster().layout().replicas(key).stream()
-                .filter(node -> subscriptions.get(node).holds(key))
+                .filter(node -> subscriptions.containsKey(node)
+                        && subscriptions.get(node).holds(key))
                 .toList();
     }
 
@@ -129,12 +156,13 @@ final class View {
                 .anyMatch(member -> member.isActive() && !mark.holding().containsKey(member.node()));
     }
 
-    /** Sweeps all members again, because notices that were ignored under the old ring may matter under the new ring. */
-    void membersChanged(Map<String, JournalFeed> feeds) {
+    /**
+     * Subscribes afresh at the members of the new layout. Even those that stay are swept again, because notices that
+     * were ignored under the old ring may matter under the new ring.
+     */
+    void membersChanged() {
         marks.cancel();
-        subscriptions.values().forEach(Subscription::reset);
-        subscriptions.clear();
-        feeds.forEach((node, feed) -> subscriptions.put(node, new Subscription(this, node, feed, context)));
+        subscribeTo(scope().members());
         mark();
     }
 
@@ -256,8 +284,7 @@ final class View {
         isOpen = false;
         marks.cancel();
         endAlarm.cancel();
-        subscriptions.values().forEach(Subscription::reset);
-        subscriptions.clear();
+        subscribeTo(List.of());
         context.reads().forget(this);
         keys.close();
         context.memory().add(-BYTES);

@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * The event id with which a follower resumes, on any node. Its text form is the URL-safe Base64 encoding of a version,
- * the two times, a journal name and position for each member, and a checksum over all of this and the filter. Numbers
- * have 48 bits.
+ * the two times, a journal name and position for each member that counted for the mark, and a checksum over all of this and the filter. Numbers
+ * have 48 bits. The id of a key thus has a position for each of its replicas, and that of a prefix one for each member.
  *
  * @param positions the follower has all changes up to these positions; empty while it is being sent all keys
  * @param endsMillis the follower has been told of all values that expired by this time
@@ -32,7 +32,8 @@ public record WatchId(List<Position> positions, long endsMillis, long clockMilli
         return new WatchId(positions, endsMillis, Math.max(clockMillis, nowMillis));
     }
 
-    String encode(KeyFilter filter) {
+    /** The text form, which is valid only for a watch with this filter. */
+    public String encode(KeyFilter filter) {
         ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + 2 * NUMBER_BYTES * positions.size());
         bytes.put(VERSION);
         put(bytes, Math.max(0, endsMillis));

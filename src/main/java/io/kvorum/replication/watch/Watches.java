@@ -12,6 +12,7 @@ import io.kvorum.replication.watch.JournalMessages.Polled;
 import io.kvorum.request.WatchEvent;
 import io.kvorum.request.WatchEvents;
 import io.kvorum.request.WatchRequest;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.storage.journal.KeyFilterMap;
@@ -23,9 +24,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The entry point of this package, which holds the views and followers of one node. It makes no calls while no keys are
@@ -52,7 +54,7 @@ public final class Watches implements Subsystem, TopologyListener {
     /** The views without followers, each with the time at which its last follower left. */
     private final Map<View, Long> unused = new LinkedHashMap<>();
 
-    private final Map<String, JournalFeed> feeds = new TreeMap<>();
+    private final JournalFeeds feeds;
     private final Map<Long, Follower> followers = new HashMap<>();
     private long lastFollower;
     private long ticks;
@@ -75,6 +77,7 @@ public final class Watches implements Subsystem, TopologyListener {
                 ports.scheduler(),
                 new ReadScheduler(ports.scheduler()),
                 new WatchMemory(maxBytes, this::shedSoon));
+        feeds = new JournalFeeds(context, new Dispatcher());
     }
 
     /** The estimated heap usage of the views. Callable from any thread. */
@@ -95,7 +98,6 @@ public final class Watches implements Subsystem, TopologyListener {
         WatchId since = request.since() == null ? null : WatchId.decode(request.since(), filter);
         View view = views.get(filter);
         if (view == null) {
-            listenTo(context.cluster().layout().nodes());
             view = new View(filter, context, feeds, this::closed);
             views.put(filter, view);
         }
@@ -152,25 +154,6 @@ public final class Watches implements Subsystem, TopologyListener {
     private void closed(View view) {
         views.remove(view.filter());
         unused.remove(view);
-        if (views.isEmpty()) {
-            listenTo(List.of());
-        }
-    }
-
-    /** Keeps a feed for exactly the given members. */
-    private void listenTo(List<String> members) {
-        for (String node : List.copyOf(feeds.keySet())) {
-            if (!members.contains(node)) {
-                feeds.remove(node).stop();
-            }
-        }
-        for (String node : members) {
-            if (!feeds.containsKey(node)) {
-                JournalFeed feed = new JournalFeed(node, context, new Dispatcher());
-                feeds.put(node, feed);
-                context.scheduler().soon(feed::start);
-            }
-        }
     }
 
     @Override
@@ -183,9 +166,8 @@ public final class Watches implements Subsystem, TopologyListener {
         boolean moved = !before.members().equals(now.members())
                 || version != after.layout().version();
         version = after.layout().version();
-        if (moved && !views.isEmpty()) {
-            listenTo(context.cluster().layout().nodes());
-            allViews().forEach(view -> view.membersChanged(feeds));
+        if (moved) {
+            allViews().forEach(View::membersChanged);
         }
     }
 
@@ -213,14 +195,24 @@ public final class Watches implements Subsystem, TopologyListener {
         allViews().forEach(view -> view.close(new WatchEvent.Stale(stopping())));
     }
 
-    /** Ends all streams because the node is isolated. The next mark would detect that too, but only seconds later. */
-    public void cutOff() {
+    /**
+     * Ends the streams for which this node, which is isolated, reaches too few replicas. Their next marks would detect
+     * that too, but only seconds later.
+     */
+    public void cutOff(Predicate<String> isReachable) {
         int required = context.cluster().layout().spec().monotonicR();
         KvorumException why = new KvorumException(
                 FailureCode.READ_QUORUM_UNAVAILABLE,
                 "This node cannot serve the watch because it cannot reach a majority of the members. Use another node",
                 Map.of("required", required));
-        allViews().forEach(view -> view.close(new WatchEvent.Stale(why)));
+        Map<String, KeyRanges> reached = context.cluster().layout().nodes().stream()
+                .filter(isReachable)
+                .collect(Collectors.toMap(node -> node, node -> KeyRanges.ALL));
+        for (View view : allViews()) {
+            if (!view.scope().isCoveredBy(reached)) {
+                view.close(new WatchEvent.Stale(why));
+            }
+        }
     }
 
     private static KvorumException stopping() {
@@ -280,7 +272,13 @@ public final class Watches implements Subsystem, TopologyListener {
             }
             for (Notice notice : polled.notices()) {
                 for (View view : views.matching(notice.key())) {
-                    if (view.subscription(node).follows(journal)) {
+                    Subscription subscription = view.subscription(node);
+                    if (subscription == null) {
+                        // The member is no replica of this view's key, and reports it for a prefix or an earlier
+                        // layout.
+                        continue;
+                    }
+                    if (subscription.follows(journal)) {
                         view.hear(node, notice, polled.position());
                     } else if (view.filter().exact()) {
                         // The notice has overtaken the response to the subscription, which describes an older state.
@@ -291,8 +289,8 @@ public final class Watches implements Subsystem, TopologyListener {
         }
 
         @Override
-        public void found(String node) {
-            allViews().forEach(View::mark);
+        public void found(String node, long journal) {
+            forEachSubscription(node, subscription -> subscription.found(journal));
         }
 
         @Override
@@ -301,7 +299,7 @@ public final class Watches implements Subsystem, TopologyListener {
         }
 
         private void forEachSubscription(String node, Consumer<Subscription> action) {
-            for (View view : allViews()) {
+            for (View view : feeds.viewsOf(node)) {
                 // An earlier action may have failed a mark, which in turn may have closed a view.
                 if (view.isOpen()) {
                     action.accept(view.subscription(node));

@@ -6,9 +6,9 @@
  * watched prefix, and changes it only by reads. The steps:
  *
  * <ol>
- *   <li>Each member numbers the changes of watched keys in its journal. The serving node polls all members
- *       ({@code JournalFeed}) for <em>notices</em>, each of which is a key and the fingerprint of its values at that
- *       member.
+ *   <li>Each member numbers the changes of watched keys in its journal. The serving node polls ({@code JournalFeed})
+ *       the replicas of a single key, or all members for a prefix ({@code WatchScope}). They send <em>notices</em>,
+ *       each of which is a key and the fingerprint of its values at that member.
  *   <li>Initially, and after a gap, the serving node lists a member's keys instead, which is called a <em>sweep</em>
  *       ({@code Subscription}).
  *   <li>A key is <em>dirty</em> for a replica until the replica is known to add nothing to the view. Dirty keys are
@@ -30,7 +30,7 @@
  *       everything that the view has read since that mark began. Late notices therefore take no follower back in time.
  *   <li>For each swept replica and each key, one of three conditions holds: the replica adds nothing to the view, the
  *       key is dirty for the replica, or the replica's journal has a notice that the view has yet to receive.
- *   <li>A mark succeeds only if every key has Q = max(R, N - W + 1) replicas for which the first condition held after
+ *   <li>A mark succeeds only if every watched key has Q = max(R, N - W + 1) replicas for which the first condition held after
  *       the mark began. Each acknowledged write is on at least one of those replicas.
  *   <li>A follower gets nothing before a mark that began after it arrived, so it never sees an older view than the one
  *       that it left.

@@ -47,7 +47,9 @@ public final class MoveLoad {
         SimSettings settings = scenario.settings();
         this.watches = scenario.watches()
                 ? new WatchLoad(
-                        cluster, new WatchPlan(settings, List.of(), Upgrade.done(settings), WATCH_BYTES, false), random)
+                        cluster,
+                        new WatchPlan(settings, List.of(), Upgrade.done(settings), WATCH_BYTES, false, false),
+                        random)
                 : null;
         this.registers = !scenario.watches() && settings.policy() == ConflictPolicy.LWW
                 ? new RegisterLoad(cluster, scenario.skewsClocks(), random)

@@ -65,6 +65,28 @@ class MoveWatchSchedulesTest {
         assertThat(changes()).containsExactly("delete key1");
     }
 
+    @Test
+    void follower_of_a_key_hears_each_change_while_a_move_replaces_two_of_its_replicas() {
+        begin(MoveScript.of(3));
+        follower = new SimFollower(
+                script.cluster(), writes, "follower", new WatchRequest("key1", true, true, false, null));
+        connect(3);
+        write(1, "key1", WatchedWrites.How.PUT);
+        assertThat(changes()).containsExactly("resync", "put key1=1");
+
+        script.wish(3, 4, 5);
+        script.copyButHoldSwitch();
+        write(2, "key1", WatchedWrites.How.PUT);
+        assertThat(changes()).containsExactly("put key1=2");
+        script.release();
+        script.awaitMembers(3, 4, 5);
+        script.kill(1, 2);
+        script.drop(".>3 replicate");
+        write(4, "key1", WatchedWrites.How.DELETE);
+        script.pass(1_000);
+        assertThat(changes()).containsExactly("delete key1");
+    }
+
     /** Two members with one copy of each key. Returns a key of node 2, which the follower has seen there before it left. */
     private String leaveWithValue(WatchedWrites.How how) {
         begin(new MoveScript(2).configure("{\"quorum\":{\"n\":1}}").found());

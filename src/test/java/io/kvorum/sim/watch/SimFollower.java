@@ -8,6 +8,7 @@ import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.watch.WatchId;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WatchEvent;
@@ -49,7 +50,7 @@ public final class SimFollower {
         this.cluster = cluster;
         this.name = name;
         this.request = request;
-        this.judge = new MirrorJudge(cluster, writes, name, new KeyFilter(request.prefix(), request.exact()));
+        this.judge = new MirrorJudge(cluster, writes, name, filter());
     }
 
     public MirrorJudge mirror() {
@@ -63,6 +64,20 @@ public final class SimFollower {
     /** When it last heard {@code synced}; negative before. */
     public long syncedNanos() {
         return syncedNanos;
+    }
+
+    /** The id with which it would resume; null before it has one. */
+    String id() {
+        return id;
+    }
+
+    /** Takes the other one's journal positions into its id. Up to 0.5.0, the id of a key named all members, like that of a prefix. */
+    void adoptPositionsOf(SimFollower other) {
+        id = WatchId.decode(other.id, other.filter()).encode(filter());
+    }
+
+    private KeyFilter filter() {
+        return new KeyFilter(request.prefix(), request.exact());
     }
 
     /** The code of the last refusal, {@code stale} or {@code error}; null before. */

@@ -55,6 +55,7 @@ public final class WatchLoad {
 
     private int unfinished;
     private boolean isCalm;
+    private boolean haveFollowersLeft;
 
     public WatchLoad(SimCluster cluster, WatchPlan plan, Random random) {
         this.cluster = cluster;
@@ -149,6 +150,9 @@ public final class WatchLoad {
     }
 
     private void keepConnected(SimFollower follower) {
+        if (haveFollowersLeft) {
+            return;
+        }
         if (!follower.isConnected() && !(isCalm && isRefused(follower))) {
             follower.connect(anyNode());
         }
@@ -212,6 +216,17 @@ public final class WatchLoad {
             served().forEach(follower -> follower.mirror().requireEqual(key, held.values()));
         }
         cluster.coverage().add("final mirror judged", served().count());
+    }
+
+    /** Ends the run with a {@link LastingOutage}, which leaves members dead. */
+    public void judgeOutage(List<SimNode> members) {
+        if (plan.isShortOfMemory()) {
+            // The view of a prefix would leave no room for another one.
+            haveFollowersLeft = true;
+            followers.forEach(SimFollower::leave);
+        }
+        How how = plan.keepsReservedKeys() && random.nextBoolean() ? How.PUT.conditionally() : How.PUT;
+        new LastingOutage(cluster, writes, random).judge(members, how);
     }
 
     private Stream<SimFollower> served() {

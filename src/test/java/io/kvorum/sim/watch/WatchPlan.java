@@ -1,12 +1,15 @@
 package io.kvorum.sim.watch;
 
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Upgrade;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.Fault.Kind;
 import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -16,23 +19,41 @@ import java.util.Set;
  *
  * @param watchBytes {@code limits.watchBytes}
  * @param losesWrites whether the faults may take acknowledged writes from the store, which then goes back
+ * @param hasZones whether the nodes are in three zones, in turn
  */
 public record WatchPlan(
-        SimSettings settings, List<Fault> faults, Upgrade upgrade, long watchBytes, boolean losesWrites) {
+        SimSettings settings,
+        List<Fault> faults,
+        Upgrade upgrade,
+        long watchBytes,
+        boolean losesWrites,
+        boolean hasZones) {
     private static final long AMPLE_BYTES = 1 << 20;
     /** The least holds one view without its values, and journals of eight keys. */
     private static final List<Long> WATCH_BYTES = List.of(8_192L, 12_000L, AMPLE_BYTES, AMPLE_BYTES);
 
     private static final int MAX_NODES = 5;
+    private static final int MAX_NODES_IF_LARGE = 12;
+    private static final int ZONES = 3;
     private static final int PLAIN_CALLS = 20;
     private static final int THINK_MILLIS = 2_000;
     private static final Set<Kind> BRING_BACK_OLD_RECORDS = Set.of(Kind.OLD_DISK, Kind.BIT_FLIP);
 
-    /** Every twelfth cluster has one node, every sixth removes tombstones, every seventh is upgraded, and every fifth loses writes. */
+    /**
+     * Every twelfth cluster has one node, every sixth removes tombstones, every seventh is upgraded, and every fifth loses writes. Every
+     * eleventh of those with several nodes is large, and has lasting deaths. Such clusters are rare because their pings cost much.
+     */
     public static WatchPlan draw(long seed) {
         Random random = new Random(seed * Upgrade.SPREAD);
         boolean purges = seed % 6 == 4;
         SimSettings settings = settings(SimSettings.draw(random), seed % 12 == 0, purges);
+        boolean isLarge = seed % 11 == 8 && settings.nodes() > 1;
+        if (isLarge) {
+            int nodes = random.nextInt(MAX_NODES + 1, MAX_NODES_IF_LARGE + 1);
+            settings = settings.sized(
+                    nodes, Math.min(settings.spare(), MAX_NODES_IF_LARGE - nodes), settings.operations());
+        }
+        boolean hasZones = isLarge && settings.spec().n() <= ZONES && random.nextBoolean();
         boolean losesWrites = seed % 5 == 0 && !purges;
         long lengthMillis = settings.lengthMillis();
         List<Fault> faults = Fault.draw(random, settings, lengthMillis);
@@ -53,9 +74,27 @@ public record WatchPlan(
                 .filter(fault -> fault.kind() == Kind.EMPTY_DISK)
                 .skip(maxLostDisks)
                 .toList());
-        Upgrade upgrade = seed % 7 == 0 ? Upgrade.early(settings) : Upgrade.done(settings);
+        if (isLarge) {
+            faults.addAll(lastingDeaths(random, settings, hasZones));
+        }
+        // The first release has no zones.
+        Upgrade upgrade = seed % 7 == 0 && !hasZones ? Upgrade.early(settings) : Upgrade.done(settings);
         return new WatchPlan(
-                settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites);
+                settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites, hasZones);
+    }
+
+    /** Up to a third of the nodes, all of one zone if there are zones, die and stay dead while the clients work. */
+    private static List<Fault> lastingDeaths(Random random, SimSettings settings, boolean hasZones) {
+        long lengthMillis = settings.lengthMillis();
+        List<Fault> deaths = new ArrayList<>();
+        for (int node = random.nextInt(ZONES); node < settings.nodes(); node += ZONES) {
+            if (hasZones || deaths.isEmpty() || random.nextBoolean()) {
+                long atMillis = random.nextLong(lengthMillis / 2);
+                Kind kind = random.nextBoolean() ? Kind.KILL : Kind.POWER_LOSS;
+                deaths.add(new Fault(kind, atMillis, lengthMillis - atMillis, node, node, 0));
+            }
+        }
+        return deaths;
     }
 
     /** One client of other keys is left, whose pace sets the length of the run. */
@@ -91,6 +130,15 @@ public record WatchPlan(
 
     boolean isShortOfMemory() {
         return watchBytes < AMPLE_BYTES;
+    }
+
+    /** Tells each node its zone, if there are zones. To be called before the nodes start. */
+    public void nameZones(SimCluster cluster) {
+        for (int i = 0; hasZones && i < cluster.nodes().size(); i++) {
+            JsonObject zone = JsonObject.of("node", JsonObject.of("zone", "zone" + i % ZONES));
+            JsonObject config = settings.config(i).mergeIn(config(), true).mergeIn(zone, true);
+            cluster.nodes().get(i).configure(KvorumConfig.defaults().with(config));
+        }
     }
 
     /** What the nodes are configured with beside the settings. */

@@ -454,9 +454,12 @@ class WatchSchedulesTest {
         SimFollower small = script.follower(new WatchRequest("b", true, true, false, null));
         script.connect(small, 1);
         SimFollower large = script.follower(WITH_STATE);
+        // Memory is shed a millisecond after it is exceeded, and simulated reads can be faster than that.
+        script.hold("1>. fetch");
         large.connect(script.node(1));
 
         assertThat(script.changes(large, MOVE_MILLIS)).containsExactly("error");
+        script.release();
         assertThat(large.lastFailure()).isEqualTo(FailureCode.PREFIX_TOO_LARGE);
         assertThat(large.isConnected()).isFalse();
         script.writeAll(1, "b", PUT);

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -54,6 +55,22 @@ final class WatchScript {
     }
 
     WatchScript(SimSettings settings, JsonObject config, Tuning tuning) {
+        this(settings, config, tuning, SimNode::votes);
+        pass(2_000);
+    }
+
+    /** A cluster of one token a node that serves plain keys, and may not have elected its voters yet. Large ones are much cheaper so. */
+    static WatchScript withoutVoters(int nodes) {
+        return new WatchScript(
+                SimSettings.of(nodes),
+                JsonObject.of("cluster", JsonObject.of("vnodes", 1)),
+                Tuning.NONE,
+                node -> node.isUp()
+                        && !node.process().isReceiving()
+                        && node.process().level() == SimBuild.HIGHEST);
+    }
+
+    private WatchScript(SimSettings settings, JsonObject config, Tuning tuning, Predicate<SimNode> isReady) {
         cluster = new SimCluster(
                 settings,
                 config.mergeIn(new JsonObject().put("limits", new JsonObject().put("hintRecords", 0)), true),
@@ -68,8 +85,7 @@ final class WatchScript {
         });
         List<SimNode> founders = cluster.nodes().subList(0, settings.nodes());
         founders.forEach(SimNode::start);
-        until("all nodes vote", () -> founders.stream().allMatch(SimNode::votes));
-        pass(2_000);
+        until("all nodes are ready", () -> founders.stream().allMatch(isReady));
     }
 
     /** The last word of the path; {@code accept} for the second step of a round. */

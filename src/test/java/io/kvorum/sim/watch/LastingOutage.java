@@ -1,0 +1,103 @@
+package io.kvorum.sim.watch;
+
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.request.WatchRequest;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.watch.WatchedWrites.How;
+import io.kvorum.sim.watch.WatchedWrites.Write;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Kills any number of members that are not replicas of a key, in a cluster at rest. One follower of the key comes before that and one after,
+ * and both must hear every write without a break.
+ */
+final class LastingOutage {
+    private static final long SECOND = 1_000_000_000L;
+    /** Long enough for the survivors to find that they are isolated, and for a periodic mark. */
+    private static final long OUTAGE_NANOS = 5 * SECOND;
+
+    private final SimCluster cluster;
+    private final WatchedWrites writes;
+    private final Random random;
+    private final String key;
+    private final List<SimFollower> followers = new ArrayList<>();
+
+    LastingOutage(SimCluster cluster, WatchedWrites writes, Random random) {
+        this.cluster = cluster;
+        this.writes = writes;
+        this.random = random;
+        this.key = "a/last" + random.nextInt(1_000);
+    }
+
+    /** @param how how the key is written */
+    void judge(List<SimNode> members, How how) {
+        SimNode serving = members.get(random.nextInt(members.size()));
+        List<SimNode> replicas = cluster.replicas(serving.process().topology(), key);
+        List<SimNode> others = new ArrayList<>(members);
+        others.removeAll(replicas);
+        others.remove(serving);
+        if (others.isEmpty()) {
+            return;
+        }
+        follow(serving);
+        Collections.shuffle(others, random);
+        int deaths = random.nextBoolean() ? others.size() : 1 + random.nextInt(others.size());
+        others.subList(0, deaths).forEach(this::kill);
+        cluster.coverage()
+                .count(2 * deaths >= members.size() ? "key followed by a minority" : "key followed beside the dead");
+        write(replicas.get(0), how);
+        cluster.time().run(OUTAGE_NANOS);
+        follow(replicas.get(random.nextInt(replicas.size())));
+        write(replicas.get(0), how);
+        for (SimFollower follower : followers) {
+            require(follower.isConnected() && follower.lastFailure() == null, "was told " + follower.lastFailure());
+        }
+    }
+
+    private void kill(SimNode node) {
+        cluster.trace("dies for good", node.id());
+        if (random.nextBoolean()) {
+            node.kill();
+        } else {
+            node.losePower();
+        }
+        node.leaveDown();
+    }
+
+    private void follow(SimNode at) {
+        WatchRequest request = new WatchRequest(key, true, true, random.nextBoolean(), null);
+        SimFollower follower = new SimFollower(cluster, writes, "survivor" + followers.size(), request);
+        followers.add(follower);
+        follower.connect(at);
+        await(() -> follower.syncedNanos() >= 0, "is not synced at " + at.id());
+    }
+
+    private void write(SimNode at, How how) {
+        Write write = writes.begin(at, key, how);
+        await(
+                () -> write.state != null
+                        && followers.stream()
+                                .allMatch(
+                                        follower -> follower.mirror().shown(key).equals(Set.of(write.number))),
+                "has not heard " + write);
+    }
+
+    /** Waits for less than the time between two marks, so that the periodic one cannot cover up a missing notice. */
+    private void await(BooleanSupplier condition, String otherwise) {
+        require(cluster.time().runUntil(condition, SECOND), otherwise);
+    }
+
+    private void require(boolean kept, String found) {
+        cluster.history().verify();
+        if (!kept) {
+            throw new Violation(Promise.FOLLOWING_NEEDS_ONLY_REPLICAS, "A follower of " + key + " " + found);
+        }
+    }
+}
