@@ -34,6 +34,7 @@ import io.kvorum.request.WatchEvents;
 import io.kvorum.request.WatchRequest;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.Buckets;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
@@ -107,6 +108,9 @@ public final class CoordinatorMessages {
      * receiving those keys.
      */
     public record GetBucketDigests(BucketDigests.Request request) implements AboutNode<BucketDigests> {}
+
+    /** Another node's request for {@link StorageMessages.GetRangeDigests}, to which the coordinator adds its borders. */
+    public record GetSharedDigests(Buckets buckets) implements AboutNode<long[]> {}
 
     /**
      * Opens a watch, and returns the follower's number. A caller that gets a number must eventually send

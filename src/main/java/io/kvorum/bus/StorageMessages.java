@@ -12,6 +12,7 @@ import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
+import io.kvorum.ring.Buckets;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Expired;
@@ -218,6 +219,13 @@ public sealed interface StorageMessages {
      * digests are still being computed, and each request does a part of that work.
      */
     public record GetDigests() implements StorageMessages, AboutNode<long[]> {}
+
+    /**
+     * Like {@link GetDigests}, but for parts of sections.
+     *
+     * @param borders this node's {@link io.kvorum.ring.Sections#borders}
+     */
+    public record GetRangeDigests(Buckets buckets, List<Long> borders) implements StorageMessages, AboutNode<long[]> {}
 
     /** Begins or continues a scan that computes the digests of some buckets. */
     public record ScanBuckets(BucketDigests.Request request) implements StorageMessages, AboutNode<BucketDigests> {}

@@ -15,6 +15,7 @@ import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.Buckets;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
@@ -56,8 +57,14 @@ public final class PeerReplicas {
         return via(node, link -> link.fetch(key, held, deadlineNanos));
     }
 
-    public Future<long[]> digests(String node, long deadlineNanos) {
-        return via(node, link -> link.ask(PeerCalls.DIGESTS, null, remaining(deadlineNanos)));
+    /** See {@link PeerCalls#DIGESTS}. */
+    public Future<long[]> digests(String node, long timeoutMillis) {
+        return via(node, link -> link.ask(PeerCalls.DIGESTS, null, timeoutMillis));
+    }
+
+    /** See {@link PeerCalls#SHARED_DIGESTS}. */
+    public Future<long[]> sharedDigests(String node, Buckets buckets, long timeoutMillis) {
+        return via(node, link -> link.ask(PeerCalls.SHARED_DIGESTS, buckets, timeoutMillis));
     }
 
     public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {

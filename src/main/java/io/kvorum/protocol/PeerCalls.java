@@ -7,6 +7,7 @@ import io.kvorum.bus.CoordinatorMessages.GetBucketDigests;
 import io.kvorum.bus.CoordinatorMessages.GetHints;
 import io.kvorum.bus.CoordinatorMessages.GetPurgeStatus;
 import io.kvorum.bus.CoordinatorMessages.GetReceived;
+import io.kvorum.bus.CoordinatorMessages.GetSharedDigests;
 import io.kvorum.bus.CoordinatorMessages.Learn;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.CoordinatorMessages.Purge;
@@ -41,6 +42,7 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestRules;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.Buckets;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -92,7 +94,18 @@ public final class PeerCalls {
                     DigestsCodec.TYPE,
                     DigestsCodec::encode));
 
-    /** Gets the peer's digests of parts of sections. Builds before 0.4.0 lack the route. */
+    /** Like {@link #DIGESTS}, but only for the key ranges that the sender shares with the peer. Needs level 7. */
+    public static final PeerCall<Buckets, long[]> SHARED_DIGESTS = new PeerCall<>(
+            Route.post("/internal/digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
+            DigestsCodec::encodeRequest,
+            (buckets, body) -> DigestsCodec.decode(body.getBytes(), buckets.count()),
+            ByPart.of(
+                    GetSharedDigests.class,
+                    (body, rules, deadline) -> new GetSharedDigests(DigestsCodec.decodeRequest(body)),
+                    DigestsCodec.TYPE,
+                    DigestsCodec::encode));
+
+    /** Has the peer scan for the digests of smaller parts of sections. Builds before 0.4.0 lack the route. */
     public static final PeerCall<BucketDigests.Request, BucketDigests> BUCKET_DIGESTS = new PeerCall<>(
             Route.post("/internal/bucket-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
             BucketDigestsCodec::encodeRequest,
@@ -287,6 +300,7 @@ public final class PeerCalls {
             REPLICATE,
             FETCH,
             DIGESTS,
+            SHARED_DIGESTS,
             BUCKET_DIGESTS,
             PURGEABLE,
             PURGE,

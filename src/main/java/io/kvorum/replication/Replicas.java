@@ -72,13 +72,6 @@ public interface Replicas {
         }
     }
 
-    /**
-     * Fetches a 64-bit digest for each of the ring's {@link io.kvorum.ring.Sections}. Two nodes with the same records
-     * in a section have the same digest for it. Yields null while the node is still computing the digests; the caller
-     * should then ask again.
-     */
-    Future<long[]> digests(String node, long deadlineNanos);
-
     /** Lists the node's keys that hold a value, including keys that it no longer replicates. */
     Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos);
 

@@ -1,6 +1,8 @@
 package io.kvorum.ring;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * The division of the ring into equal sections, whose digests replicas compare in anti-entropy. There are enough
@@ -21,11 +23,6 @@ public final class Sections {
         return at(KeyHash.hash(key));
     }
 
-    /** The section of a key, given as UTF-8. */
-    public static int of(byte[] bytes, int from, int length) {
-        return at(KeyHash.hash(bytes, from, length));
-    }
-
     /** The keys of these sections. */
     public static KeyRanges ranges(BitSet sections) {
         KeyRanges.Builder ranges = new KeyRanges.Builder();
@@ -38,32 +35,28 @@ public final class Sections {
         return (int) (position / WIDTH);
     }
 
-    /**
-     * The sections that may contain a key of which at least one of the two nodes is not a replica.
-     *
-     * @param n the replication factor
-     */
-    public static BitSet notShared(Ring ring, int n, String one, String other) {
-        BitSet found = new BitSet(COUNT);
-        long first = 0;
-        for (Token token : ring.tokens()) {
-            mark(found, first, token.position(), ring, n, one, other);
-            first = token.position() + 1;
-        }
-        mark(found, first, KeyHash.POSITIONS - 1, ring, n, one, other);
-        return found;
+    /** The parts of the sections that lie in these ranges, as one bucket each. */
+    public static Buckets within(KeyRanges ranges) {
+        return new Buckets(ranges, WIDTH);
     }
 
     /**
-     * Marks the sections of a stretch unless both nodes replicate it. All positions in the stretch must have the same
-     * replicas.
+     * The positions at which a node's keys begin, end, or change their other replicas, in ascending order. The ranges
+     * that it shares with any other node begin and end at such positions.
      */
-    private static void mark(BitSet found, long first, long last, Ring ring, int n, String one, String other) {
-        if (first <= last) {
-            PreferenceList replicas = ring.at(last, n);
-            if (!replicas.contains(one) || !replicas.contains(other)) {
-                found.set(at(first), at(last) + 1);
+    public static List<Long> borders(Ring ring, String node) {
+        int n = ring.placement().n();
+        List<Long> borders = new ArrayList<>();
+        for (Token token : ring.tokens()) {
+            long next = token.position() + 1;
+            if (next < KeyHash.POSITIONS) {
+                List<String> before = ring.at(token.position(), n).nodes();
+                List<String> after = ring.at(next, n).nodes();
+                if ((before.contains(node) || after.contains(node)) && !before.containsAll(after)) {
+                    borders.add(next);
+                }
             }
         }
+        return List.copyOf(borders);
     }
 }

@@ -7,12 +7,22 @@ final class RepairMutants {
     private static final String BUCKETS = "replication/repair/DifferingBuckets.java";
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
     private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
+    private static final String RESTARTS = "sim.repair.RestartScansTest#of_12_nodes_only_replicas_that_differ_scan";
     private static final String ONLY_COST = "it costs work, and breaks no promise";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("stale-bucket-counts-as-equal", "A bucket differs only if the other replica has nothing in it.")
                     .in(BUCKETS, "own.digests()[bucket] != others[bucket]", "others[bucket] == 0")
                     .caughtByTest(SCHEDULES, "hints and reads repair most keys of a random cluster"),
+            Mutant.of("stale-section-counts-as-equal", "A section differs only if the other replica has nothing in it.")
+                    .in(
+                            "replication/repair/DifferingSections.java",
+                            "own[bucket] == others[bucket]",
+                            "others[bucket] != 0")
+                    .caughtByTest(RESTARTS, "hints and reads repair most keys of a random cluster"),
+            Mutant.of("digests-not-divided", "A digest covers keys that the other replica does not hold.")
+                    .in("node/storage/StorageService.java", "store.divideDigestsAt(get.borders());", "")
+                    .caughtByTest(RESTARTS, ONLY_COST),
             Mutant.of("sections-not-split", "All records of a differing section are fetched.")
                     .in("replication/repair/Comparison.java", "stopped || isSmall(own)", "true")
                     .caughtByTest(SCHEDULES, ONLY_COST),

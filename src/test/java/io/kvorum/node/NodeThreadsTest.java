@@ -132,7 +132,12 @@ class NodeThreadsTest {
                     new ReplicationPorts(new ManualReplicas(), time.clock(), time.scheduler(), new RecordedEvents());
             RecordWalk nothing = (wanted, cursor) -> Future.succeededFuture(new RecordWalk.Page(List.of(), null));
             antiEntropy = new AntiEntropy(
-                    settings, ports, nothing, (node, request) -> Future.failedFuture("not asked"), membership::ring);
+                    settings,
+                    ports,
+                    nothing,
+                    (node, buckets) -> Future.failedFuture("not asked"),
+                    (node, request) -> Future.failedFuture("not asked"),
+                    membership::ring);
             membership.addListener(antiEntropy);
             hintedHandoff = new HintedHandoff(
                     settings, ports, node -> true, new Backoff(100, 1_000, () -> 0), antiEntropy::missed);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
+import io.vertx.core.buffer.Buffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,25 @@ class DigestsCodecTest {
         byte[] body = DigestsCodec.encode(digests);
         assertThat(DigestsCodec.decode(body)).isEqualTo(digests);
         assertThat(body[0]).as("the highest byte of the first").isEqualTo((byte) (digests[0] >>> 56));
+    }
+
+    @Test
+    void a_request_names_ranges_and_its_response_has_a_digest_for_each_part_of_a_section() {
+        Buckets asked = Sections.within(KeyRanges.parse("0-17,905-262145"));
+        Buffer request = DigestsCodec.encodeRequest(asked);
+
+        assertThat(request).hasToString("{\"keys\":\"0-17,905-262145\"}");
+        assertThat(DigestsCodec.decodeRequest(request.getBytes()).count()).isEqualTo(3);
+        assertThat(DigestsCodec.decode(DigestsCodec.encode(new long[] {1, 2, 3}), 3))
+                .containsExactly(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{\"keys\":\"\"}", "{\"keys\":\"7-3\"}"})
+    void a_request_without_valid_ranges_is_refused(String body) {
+        assertThatThrownBy(() -> DigestsCodec.decodeRequest(Buffer.buffer(body).getBytes()))
+                .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo(FailureCode.INVALID_REQUEST));
     }
 
     @Test

@@ -7,8 +7,9 @@ import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.ring.Sections;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.testing.Versions;
@@ -120,8 +121,8 @@ public final class InstantReplicas implements Replicas {
         return unlessFailing(node, null);
     }
 
-    @Override
-    public Future<long[]> digests(String node, long deadlineNanos) {
+    /** As a {@link io.kvorum.replication.repair.DigestSource}. */
+    public Future<long[]> digests(String node, Buckets buckets) {
         if (withoutDigests && !node.equals(self)) {
             return Future.failedFuture(new KvorumException(FailureCode.OVERLOADED, node + " has no time"));
         }
@@ -129,8 +130,10 @@ public final class InstantReplicas implements Replicas {
         if (digestsAsked <= stillCounting) {
             return Future.succeededFuture(null);
         }
-        long[] digests = new long[Sections.COUNT];
-        held.get(node).values().forEach(record -> digests[Sections.of(record.key())] ^= record.hashCode());
+        long[] digests = new long[buckets.count()];
+        held.get(node).values().stream()
+                .filter(record -> buckets.ranges().contains(record.key()))
+                .forEach(record -> digests[buckets.at(KeyHash.hash(record.key()))] ^= record.hashCode());
         return unlessFailing(node, digests);
     }
 

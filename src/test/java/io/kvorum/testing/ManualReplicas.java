@@ -97,11 +97,6 @@ public final class ManualReplicas implements Replicas {
     }
 
     @Override
-    public Future<long[]> digests(String node, long deadlineNanos) {
-        throw new AssertionError("nobody compares all records here");
-    }
-
-    @Override
     public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
         throw new AssertionError("nobody lists keys here");
     }

@@ -72,11 +72,6 @@ public final class ClusterReplicas implements Replicas {
     }
 
     @Override
-    public Future<long[]> digests(String node, long deadlineNanos) {
-        return node.equals(self) ? storage.digests(deadlineNanos) : peers.digests(node, deadlineNanos);
-    }
-
-    @Override
     public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
         return node.equals(self) ? storage.keys(request, deadlineNanos) : peers.keys(node, request, deadlineNanos);
     }

@@ -17,7 +17,6 @@ import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
-import io.kvorum.protocol.PeerCalls;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Forwarder;
@@ -37,7 +36,6 @@ import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.purge.Purges;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.repair.AntiEntropy;
-import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.Repair;
@@ -215,15 +213,6 @@ public final class CoordinatorService {
         });
     }
 
-    private BucketDigests.Source bucketDigests(String self) {
-        return (node, request) -> node.equals(self)
-                ? storage.bucketDigests(request)
-                : view.topology()
-                        .find(node)
-                        .map(member -> peers().ask(member, PeerCalls.BUCKET_DIGESTS, request))
-                        .orElseGet(() -> Future.failedFuture("Node " + node + " is no longer a member"));
-    }
-
     private RangeTransfer.Ports transferPorts(Backoff backoff, Listeners listeners) {
         return new RangeTransfer.Ports(
                 settled -> storage.save(StateFile.SETTLED, settled),
@@ -304,8 +293,11 @@ public final class CoordinatorService {
 
     private Repair repair(ReplicationSettings settings, ReplicationPorts ports, Backoff backoff) {
         Membership membership = members().membership();
-        AntiEntropy antiEntropy =
-                new AntiEntropy(settings, ports, storage::walk, bucketDigests(settings.self()), membership::ring);
+        ClusterDigests digests =
+                new ClusterDigests(settings, members(), storage, peers(), new PeerReplicas(peers(), ports.clock()));
+        clusterHandlers.on(
+                CoordinatorMessages.GetSharedDigests.class, get -> digests.digests(settings.self(), get.buckets()));
+        AntiEntropy antiEntropy = new AntiEntropy(settings, ports, storage::walk, digests, digests, membership::ring);
         HintedHandoff hints = new HintedHandoff(
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
         return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos::rewrite));

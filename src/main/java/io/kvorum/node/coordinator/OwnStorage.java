@@ -27,6 +27,7 @@ import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteRequest;
+import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
@@ -242,9 +243,9 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                         new Replicas.Look(looked.heldBack() == 0, looked.record(), looked.digest(), looked.heldBack()));
     }
 
-    /** See {@link Replicas#digests}. */
-    Future<long[]> digests(long deadlineNanos) {
-        return bus.ask(new StorageMessages.GetDigests(), remaining(deadlineNanos));
+    /** See {@link StorageMessages.GetRangeDigests}. */
+    Future<long[]> digests(Buckets buckets, List<Long> borders) {
+        return ask(new StorageMessages.GetRangeDigests(buckets, borders));
     }
 
     /**

@@ -204,6 +204,10 @@ public final class StorageService {
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
                 .on(StorageMessages.GetDigests.class, get -> digestScans.advance(prefetcher::digests, store::digests))
+                .on(StorageMessages.GetRangeDigests.class, get -> {
+                    store.divideDigestsAt(get.borders());
+                    return digestScans.advance(prefetcher::digests, () -> store.digests(get.buckets()));
+                })
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
                 .on(

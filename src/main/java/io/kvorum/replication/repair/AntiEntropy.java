@@ -42,6 +42,7 @@ public final class AntiEntropy implements TopologyListener {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final RecordWalk walk;
+    private final DigestSource digests;
     private final BucketDigests.Source buckets;
     private final AtomicLong compared = new AtomicLong();
     private final Supplier<Ring> ring;
@@ -71,11 +72,13 @@ public final class AntiEntropy implements TopologyListener {
             ReplicationSettings settings,
             ReplicationPorts ports,
             RecordWalk walk,
+            DigestSource digests,
             BucketDigests.Source buckets,
             Supplier<Ring> ring) {
         this.settings = settings;
         this.ports = ports;
         this.walk = walk;
+        this.digests = digests;
         this.buckets = buckets;
         this.ring = ring;
     }
@@ -161,7 +164,7 @@ public final class AntiEntropy implements TopologyListener {
             checkLater();
             return;
         }
-        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, buckets, this::missed);
+        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, digests, buckets, this::missed);
         comparison.start().onComplete(ended -> {
             compared.addAndGet(comparison.compared());
             comparison = null;

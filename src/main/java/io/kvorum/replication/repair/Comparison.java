@@ -20,7 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +64,7 @@ final class Comparison implements PacedWalk.Visitor {
     private final Iterator<String> left;
 
     private final PacedWalk walk;
+    private final DigestSource digests;
     private final BucketDigests.Source buckets;
     private Runnable stopSearch = () -> {};
     private Scheduler.Cancellable rest = () -> {};
@@ -83,6 +83,7 @@ final class Comparison implements PacedWalk.Visitor {
             ReplicationSettings settings,
             ReplicationPorts ports,
             RecordWalk records,
+            DigestSource digests,
             BucketDigests.Source buckets,
             Consumer<String> whenMissed) {
         this.others = new TreeSet<>(others);
@@ -93,6 +94,7 @@ final class Comparison implements PacedWalk.Visitor {
         this.settings = settings;
         this.ports = ports;
         this.walk = new PacedWalk(ports, records, this);
+        this.digests = digests;
         this.buckets = buckets;
         this.whenMissed = whenMissed;
         this.repair = new ReadRepair(settings, ports);
@@ -112,10 +114,11 @@ final class Comparison implements PacedWalk.Visitor {
             return;
         }
         String other = left.next();
-        DifferingSections search = new DifferingSections(other, ring, settings, ports);
+        KeyRanges shared = ring.rangesOf(other).within(ownRanges);
+        DifferingSections search = new DifferingSections(settings.self(), other, shared, digests, ports.scheduler());
         stopSearch = search::stop;
         search.find()
-                .compose(sections -> narrow(other, shared(other, sections)))
+                .compose(ranges -> narrow(other, ranges))
                 .onSuccess(found -> differing.put(other, found))
                 .onFailure(failure -> others.remove(other))
                 .onComplete(found -> {
@@ -125,18 +128,13 @@ final class Comparison implements PacedWalk.Visitor {
                 });
     }
 
-    private KeyRanges shared(String other, BitSet sections) {
-        return Sections.ranges(sections).within(ring.rangesOf(other)).within(ownRanges);
-    }
-
     private Future<KeyRanges> narrow(String other, KeyRanges ranges) {
         if (ranges.isEmpty()) {
             return Future.succeededFuture(ranges);
         }
         DifferingBuckets search = new DifferingBuckets(settings.self(), other, buckets, ports.scheduler());
         stopSearch = search::stop;
-        return ports.replicas()
-                .digests(settings.self(), ports.nanosIn(settings.peerTimeoutMillis()))
+        return digests.digests(settings.self(), Sections.within(KeyRanges.ALL))
                 .compose(own -> stopped || isSmall(own) ? Future.succeededFuture(ranges) : search.narrow(ranges));
     }
 

@@ -42,7 +42,7 @@ final class DifferingBuckets {
      * respond.
      */
     Future<KeyRanges> narrow(KeyRanges ranges) {
-        return descend(new Buckets(ranges, Sections.WIDTH))
+        return descend(Sections.within(ranges))
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
                         ? Future.succeededFuture(ranges)
                         : Future.failedFuture(failure))

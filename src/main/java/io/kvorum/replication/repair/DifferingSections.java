@@ -1,17 +1,16 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.ring.Ring;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.BitSet;
 
 /**
- * A search for the sections of the ring in which another replica's records may differ from this node's. It compares the
- * digest that each node has for each section.
+ * A search for the sections of the ring in which another replica's records may differ from this node's. It compares only
+ * the part of each section that both nodes replicate, so equal replicas have no differing section.
  */
 final class DifferingSections {
     /** How many times in a row a section must differ. A write in progress makes a section differ for a moment. */
@@ -24,26 +23,31 @@ final class DifferingSections {
      */
     static final long COUNTING_MILLIS = 5;
 
+    private final String self;
     private final String other;
-    private final ReplicationSettings settings;
-    private final ReplicationPorts ports;
-    private final BitSet notShared;
-    private final BitSet differing = new BitSet(Sections.COUNT);
-    private final Promise<BitSet> found = Promise.promise();
+    private final DigestSource nodes;
+    private final Scheduler scheduler;
+    private final Buckets shared;
+    /** The buckets that have differed in every round. */
+    private final BitSet differing = new BitSet();
+
+    private final Promise<KeyRanges> found = Promise.promise();
     private Scheduler.Cancellable rest = () -> {};
     private int rounds;
     private boolean stopped;
 
-    DifferingSections(String other, Ring ring, ReplicationSettings settings, ReplicationPorts ports) {
+    /** Prepares a search of the ranges that both nodes replicate. */
+    DifferingSections(String self, String other, KeyRanges ranges, DigestSource nodes, Scheduler scheduler) {
+        this.self = self;
         this.other = other;
-        this.settings = settings;
-        this.ports = ports;
-        this.notShared = Sections.notShared(ring, ring.placement().n(), settings.self(), other);
-        differing.set(0, Sections.COUNT);
+        this.nodes = nodes;
+        this.scheduler = scheduler;
+        this.shared = Sections.within(ranges);
+        differing.set(0, shared.count());
     }
 
-    /** Yields the differing sections. Fails if either node does not respond. */
-    Future<BitSet> find() {
+    /** Yields the shared parts of the differing sections. Fails if either node does not respond. */
+    Future<KeyRanges> find() {
         ask();
         return found.future();
     }
@@ -55,28 +59,35 @@ final class DifferingSections {
     }
 
     private void ask() {
-        if (rounds == ROUNDS || differing.equals(notShared)) {
-            found.complete(differing);
+        if (rounds == ROUNDS || differing.isEmpty()) {
+            found.complete(differingRanges());
             return;
         }
-        long until = ports.nanosIn(settings.peerTimeoutMillis());
-        Future<long[]> own = ports.replicas().digests(settings.self(), until);
-        Future<long[]> others = ports.replicas().digests(other, until);
+        Future<long[]> own = nodes.digests(self, shared);
+        Future<long[]> others = nodes.digests(other, shared);
         Future.join(own, others).onComplete(answered -> compare(own.result(), others.result()), found::fail);
+    }
+
+    private KeyRanges differingRanges() {
+        KeyRanges.Builder ranges = new KeyRanges.Builder();
+        shared.forEach((bucket, start, end) -> {
+            if (differing.get(bucket)) {
+                ranges.add(start, end);
+            }
+        });
+        return ranges.build();
     }
 
     private void compare(long[] own, long[] others) {
         if (own == null || others == null) {
             // Poll only a node that is not ready. A node that is ready would send all its digests again with each
             // response.
-            after(
-                    COUNTING_MILLIS,
-                    own == null && others == null ? this::ask : () -> await(own == null ? settings.self() : other));
+            after(COUNTING_MILLIS, own == null && others == null ? this::ask : () -> await(own == null ? self : other));
             return;
         }
-        for (int section = differing.nextSetBit(0); section >= 0; section = differing.nextSetBit(section + 1)) {
-            if (own[section] == others[section] && !notShared.get(section)) {
-                differing.clear(section);
+        for (int bucket = differing.nextSetBit(0); bucket >= 0; bucket = differing.nextSetBit(bucket + 1)) {
+            if (own[bucket] == others[bucket]) {
+                differing.clear(bucket);
             }
         }
         rounds++;
@@ -84,8 +95,7 @@ final class DifferingSections {
     }
 
     private void await(String node) {
-        ports.replicas()
-                .digests(node, ports.nanosIn(settings.peerTimeoutMillis()))
+        nodes.digests(node, shared)
                 .onComplete(
                         digests -> after(COUNTING_MILLIS, digests == null ? () -> await(node) : this::ask),
                         found::fail);
@@ -93,7 +103,7 @@ final class DifferingSections {
 
     private void after(long millis, Runnable task) {
         if (!stopped) {
-            rest = ports.scheduler().after(millis, task);
+            rest = scheduler.after(millis, task);
         }
     }
 }

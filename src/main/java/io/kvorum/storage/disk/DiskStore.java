@@ -8,6 +8,7 @@ import io.kvorum.port.DiskFullException;
 import io.kvorum.port.Table;
 import io.kvorum.port.Tables;
 import io.kvorum.request.Directory;
+import io.kvorum.ring.Buckets;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.table.Expired;
@@ -244,8 +245,13 @@ public final class DiskStore implements Store {
     }
 
     @Override
-    public long[] digests() {
-        return call(() -> digests.next(table));
+    public long[] digests(Buckets buckets) {
+        return call(() -> digests.next(table, buckets));
+    }
+
+    @Override
+    public void divideDigestsAt(List<Long> borders) {
+        digests.divideAt(borders);
     }
 
     @Override

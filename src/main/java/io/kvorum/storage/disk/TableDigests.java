@@ -2,19 +2,24 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.port.Background;
 import io.kvorum.port.Table;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.Sections;
+import io.kvorum.storage.table.RangeDigests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * The anti-entropy digests of the ring's sections. They are computed slice by slice from the hash rows, and then kept
+ * The disk engine's {@link RangeDigests}. They are computed slice by slice from the hash rows, and then kept
  * up to date. Used on the store's thread.
  */
 final class TableDigests {
     private static final byte[] END = Rows.section(Sections.COUNT);
 
-    private final long[] digests = new long[Sections.COUNT];
+    /** Null until the first request. */
+    private RangeDigests digests;
     /** The digests include the rows before the cursor. Null once they include all rows. */
     private byte[] cursor = Rows.HASHES;
 
@@ -22,16 +27,26 @@ final class TableDigests {
         return cursor == null;
     }
 
-    /** Reads another slice. Returns the digests after the last slice, and null until then. */
-    long[] next(Table table) throws IOException {
+    /** Starts over, unless the digests already have these borders. */
+    void divideAt(List<Long> borders) {
+        if (digests == null || !digests.hasBorders(borders)) {
+            digests = new RangeDigests(borders);
+            cursor = Rows.HASHES;
+        }
+    }
+
+    /** Reads another slice. Returns the buckets' digests after the last slice, and null until then. */
+    long[] next(Table table, Buckets buckets) throws IOException {
+        if (digests == null) {
+            divideAt(List.of());
+        }
         if (!isComplete()) {
             cursor = new Slice(table).rows(cursor, END, (row, hash) -> {
-                digests[Sections.at(Rows.positionOf(row))] ^=
-                        ByteBuffer.wrap(hash).getLong();
+                digests.toggle(Rows.positionOf(row), ByteBuffer.wrap(hash).getLong());
                 return true;
             });
         }
-        return isComplete() ? digests.clone() : null;
+        return isComplete() ? digests.of(buckets) : null;
     }
 
     /** Returns the next slice's reads as a task, which another thread runs to prefetch them. */
@@ -47,7 +62,7 @@ final class TableDigests {
      */
     void changing(String key, long difference) {
         if (isComplete() || Arrays.compareUnsigned(Rows.hash(key), cursor) < 0) {
-            digests[Sections.of(key)] ^= difference;
+            digests.toggle(KeyHash.hash(key), difference);
         }
     }
 }

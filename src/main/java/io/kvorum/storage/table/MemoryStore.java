@@ -1,6 +1,7 @@
 package io.kvorum.storage.table;
 
 import io.kvorum.request.Directory;
+import io.kvorum.ring.Buckets;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.version.FastLine;
@@ -293,8 +294,13 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     @Override
-    public long[] digests() {
-        return digests.next(table);
+    public long[] digests(Buckets buckets) {
+        return digests.next(table, buckets);
+    }
+
+    @Override
+    public void divideDigestsAt(List<Long> borders) {
+        digests.divideAt(borders);
     }
 
     /** Lists keys without grouping them into directories. */

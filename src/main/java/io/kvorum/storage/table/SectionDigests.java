@@ -1,13 +1,12 @@
 package io.kvorum.storage.table;
 
-import io.kvorum.ring.Sections;
+import io.kvorum.ring.Buckets;
+import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The digests that anti-entropy compares: for each of the ring's {@link Sections}, the XOR of the hashes of its
- * records. Two replicas with equal digests hold the same records in that section. The digests cost nothing until they
- * are first requested. Then the table is scanned part by part, and changes to scanned parts update the digests. Not
- * thread-safe.
+ * The memory engine's {@link RangeDigests}, which anti-entropy compares. They cost nothing until they are first
+ * requested. Then the table is scanned part by part, and changes to scanned parts update the digests. Not thread-safe.
  */
 final class SectionDigests implements KeyTable.Observer {
     /** Records hashed in one step, which takes about a millisecond. */
@@ -15,7 +14,7 @@ final class SectionDigests implements KeyTable.Observer {
 
     private final ToLongFunction<Packed> hash;
     /** Null until the first request. */
-    private long[] digests;
+    private RangeDigests digests;
 
     /** The number of table parts that the digests include so far. */
     private int parts;
@@ -25,33 +24,35 @@ final class SectionDigests implements KeyTable.Observer {
         this.hash = hash;
     }
 
-    /** Continues the scan. Returns the digests once the scan is complete, and null until then. */
-    long[] next(KeyTable table) {
+    /** Starts over, unless the digests already have these borders. */
+    void divideAt(List<Long> borders) {
+        if (digests == null || !digests.hasBorders(borders)) {
+            digests = new RangeDigests(borders);
+            parts = 0;
+        }
+    }
+
+    /** Continues the scan. Returns the buckets' digests once the scan is complete, and null until then. */
+    long[] next(KeyTable table, Buckets buckets) {
         if (digests == null) {
-            digests = new long[Sections.COUNT];
+            divideAt(List.of());
         }
         int seen = 0;
         while (parts < KeyTable.PARTS && seen < AT_ONCE) {
-            seen += table.forEach(parts, record -> digests[section(record)] ^= hash.applyAsLong(record));
+            seen += table.forEach(parts, record -> digests.toggle(record.position(), hash.applyAsLong(record)));
             parts++;
         }
-        return parts == KeyTable.PARTS ? digests.clone() : null;
+        return parts == KeyTable.PARTS ? digests.of(buckets) : null;
     }
 
     @Override
     public void changing(int part, Packed before, Packed after) {
         if (part < parts) {
-            digests[section(after == null ? before : after)] ^= hash(before) ^ hash(after);
+            digests.toggle((after == null ? before : after).position(), hash(before) ^ hash(after));
         }
     }
 
     private long hash(Packed recordOrNull) {
         return recordOrNull == null ? 0 : hash.applyAsLong(recordOrNull);
-    }
-
-    private static int section(Packed record) {
-        PackedReader in = record.content();
-        int length = in.skip();
-        return Sections.of(record.bytes(), in.at() - length, length);
     }
 }

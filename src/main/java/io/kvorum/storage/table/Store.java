@@ -1,6 +1,9 @@
 package io.kvorum.storage.table;
 
 import io.kvorum.request.Directory;
+import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Sections;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
@@ -56,10 +59,18 @@ public interface Store {
     long fingerprint(String key, long nowMillis);
 
     /**
-     * Returns, for each section of the ring, the XOR of its records' hashes. Returns null while they are still being
+     * Returns a digest for each bucket, as {@link RangeDigests#of} does. Returns null while the digests are still being
      * computed; each call does part of that work.
      */
-    long[] digests();
+    long[] digests(Buckets buckets);
+
+    /** Returns the {@link #digests(Buckets)} of all whole sections. */
+    default long[] digests() {
+        return digests(Sections.within(KeyRanges.ALL));
+    }
+
+    /** Divides the digests at these {@link Sections#borders}. If they have changed, the digests are computed again. */
+    void divideDigestsAt(List<Long> borders);
 
     /**
      * Lists keys that hold a value, sorted by their UTF-8 bytes.

@@ -51,6 +51,7 @@ class AntiEntropyTest {
                 settings,
                 ports,
                 nodes::walk,
+                nodes::digests,
                 (node, request) -> Future.failedFuture("so few keys need no buckets"),
                 () -> n == 3 ? ring : new Placement(n, 8).ring(ring.epoch(), ring.members()));
     }

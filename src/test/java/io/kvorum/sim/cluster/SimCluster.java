@@ -10,6 +10,7 @@ import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.quorum.QuorumSpec;
@@ -84,6 +85,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private final Set<String> pagesAskedFor = new HashSet<>();
     private boolean isCalm;
     private Tuning tuning = Tuning.NONE;
+    private long tickMillis = NodeTimers.DEFAULT.tickMillis();
     /** Null when nobody reads it. */
     private final Consumer<String> log;
 
@@ -166,6 +168,15 @@ public final class SimCluster implements SimWire.WireSpy {
     /** Holds for each node from its next start on. */
     public void tune(Tuning other) {
         tuning = other;
+    }
+
+    /** Sets the tick of nodes that start from now on. Each tick pings all peers, which is most of the work of a large cluster at rest. */
+    public void tickEvery(long millis) {
+        tickMillis = millis;
+    }
+
+    NodeTimers ticking(NodeTimers usual) {
+        return new NodeTimers(tickMillis, usual.farewellMillis(), usual.peerStartupWaitMillis(), usual.warmUpMillis());
     }
 
     public SimTime time() {

@@ -188,7 +188,7 @@ public final class SimNode {
                 bus,
                 fronts,
                 tuning.busy(),
-                tuning.timers(),
+                cluster.ticking(tuning.timers()),
                 wire,
                 clock,
                 random::nextLong,

@@ -68,7 +68,7 @@ class RepairSchedulesTest {
         assertThat(KEYS).allMatch(key -> !script.holders(key, "v", number).isEmpty());
     }
 
-    /** With four nodes, a token divides the section, so that its digests differ even between replicas that agree. */
+    /** With four nodes, a token divides the section, so that each replica also holds keys that another lacks. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void of_a_crowded_section_only_the_missed_record_is_compared(int nodes) {

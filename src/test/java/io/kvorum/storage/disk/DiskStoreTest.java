@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.port.DiskFullException;
+import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RangeKeys;
+import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.table.KeyPage;
@@ -15,6 +17,7 @@ import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.Walk;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.ManualBackground;
+import io.kvorum.testing.Rings;
 import io.kvorum.testing.SimTable;
 import io.kvorum.testing.SimTables;
 import io.kvorum.testing.Versions;
@@ -84,6 +87,37 @@ class DiskStoreTest {
         memory.putAll(records(MANY, "b", "w"));
 
         assertThat(StoreContract.digests(store)).isEqualTo(StoreContract.digests(memory));
+    }
+
+    @Test
+    void both_engines_divide_their_digests_at_the_borders_of_each_new_ring() {
+        Store memory = new MemoryStore(1, StorageRig.settings().memory());
+        List<String> nodes = List.of("node1", "node2", "node3", "node4", "node5", "node6");
+        for (int members = 5; members <= 6; members++) {
+            Ring ring = Rings.of(1, nodes.subList(0, members), 2_000);
+            Buckets shared = Sections.within(ring.rangesOf("node1").within(ring.rangesOf("node2")));
+            for (Store engine : List.of(store, memory)) {
+                engine.putAll(records(MANY, "a" + members, "v"));
+                engine.divideDigestsAt(Sections.borders(ring, "node1"));
+                assertThat(engine.digests(shared)).isNull();
+                engine.putAll(records(MANY, "b" + members, "w"));
+                StoreContract.digests(engine);
+
+                engine.divideDigestsAt(Sections.borders(ring, "node1"));
+
+                assertThat(engine.digests(shared)).isEqualTo(scanned(engine, shared));
+            }
+        }
+    }
+
+    private static long[] scanned(Store engine, Buckets buckets) {
+        long[] digests = new long[buckets.count()];
+        Walk walk = engine.walk(new Selection(new RangeKeys(buckets.ranges(), key -> true), false, 0));
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = walk.nextHashes((position, hash) -> digests[buckets.at(position)] ^= hash);
+        }
+        return digests;
     }
 
     @Test

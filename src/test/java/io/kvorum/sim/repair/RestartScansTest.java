@@ -1,0 +1,174 @@
+package io.kvorum.sim.repair;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.ring.Ring;
+import io.kvorum.ring.Sections;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.Level;
+import io.kvorum.version.Record;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What anti-entropy scans after a restart, in clusters with more nodes than replicas. All keys lie in sections that a token divides, and
+ * half of the nodes keep them on disk.
+ */
+@Tag("long")
+class RestartScansTest {
+    private static final int KEYS_PER_NODE = 40;
+    private static final long TICK_MILLIS = 20_000;
+    private static final int HALF_ON_DISK = 50;
+
+    private SimCluster cluster;
+    private Ring ring;
+    private List<Record> records;
+
+    @Test
+    void of_12_nodes_only_replicas_that_differ_scan() {
+        onlyReplicasThatDifferScan(12);
+    }
+
+    @Test
+    void of_48_nodes_only_replicas_that_differ_scan() {
+        onlyReplicasThatDifferScan(48);
+    }
+
+    @Test
+    @Tag("full")
+    void of_100_nodes_only_replicas_that_differ_scan() {
+        onlyReplicasThatDifferScan(100);
+    }
+
+    @Test
+    void below_level_7_equal_replicas_scan_and_a_difference_is_repaired() {
+        found(6, Level.RETRYABLE_WRITES.number());
+
+        assertThat(scansAfterRestart(cluster.node("node1"))).isPositive();
+        repairMissedWrite();
+    }
+
+    private void onlyReplicasThatDifferScan(int nodes) {
+        found(nodes, SimBuild.HIGHEST);
+        long digestCalls = cluster.calls("digests");
+
+        assertThat(scansAfterRestart(cluster.node("node1"))).isZero();
+
+        assertThat(cluster.calls("digests")).isGreaterThan(digestCalls);
+        assertThat(cluster.nodes()).allMatch(node -> antiEntropy(node).comparedRecords() == 0);
+        repairMissedWrite();
+    }
+
+    private void repairMissedWrite() {
+        Record old = heldBy(cluster.node("node1")).get(0);
+        Record missed = Versions.after(old, "planted@b", now(), "new");
+        List<SimNode> replicas =
+                ring.replicas(old.key()).nodes().stream().map(cluster::node).toList();
+        replicas.stream()
+                .filter(node -> !node.id().equals("node1"))
+                .forEach(node -> ask(node, new StorageMessages.Receive(List.of(missed))));
+
+        assertThat(scansAfterRestart(cluster.node("node1"))).isPositive();
+
+        assertThat(replicas).hasSize(3).allMatch(node -> missed.equals(node.held(old.key())));
+    }
+
+    private void found(int nodes, int level) {
+        // With siblings the nodes elect no voters, which would take most of the time in a large cluster.
+        JsonObject more = JsonObject.of(
+                "cluster", JsonObject.of("maxLevel", level, "vnodes", nodes > 12 ? 1 : 8), "conflicts", "siblings");
+        cluster = new SimCluster(SimSettings.of(nodes), more, Collections.nCopies(nodes, SimBuild.TODAY), 1, null);
+        cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, HALF_ON_DISK, ScanLimits.DEFAULT)
+                .asIfLarge());
+        cluster.tickEvery(TICK_MILLIS);
+        cluster.nodes().forEach(SimNode::start);
+        until("the founding", () -> cluster.nodes().stream()
+                .allMatch(node -> serves(node) && node.process().level() == level));
+        ring = ask(cluster.node("node1"), new CoordinatorMessages.GetCluster()).ring();
+        Set<Integer> divided = ring.tokens().stream()
+                .map(token -> Sections.at(token.position()))
+                .collect(Collectors.toSet());
+        records = IntStream.range(0, 1_000_000)
+                .mapToObj(i -> "key" + i)
+                .filter(key -> divided.contains(Sections.of(key)))
+                .limit((long) KEYS_PER_NODE * nodes)
+                .map(key -> Versions.first(key, "planted@a", now(), "old"))
+                .toList();
+        cluster.nodes().forEach(node -> ask(node, new StorageMessages.Receive(heldBy(node))));
+        awaitComparisons();
+    }
+
+    private long now() {
+        return cluster.node("node1").clock().wallMillis();
+    }
+
+    private List<Record> heldBy(SimNode node) {
+        return records.stream()
+                .filter(record -> ring.replicas(record.key()).contains(node.id()))
+                .toList();
+    }
+
+    private long scansAfterRestart(SimNode node) {
+        long before = cluster.calls("bucket-digests");
+        node.kill();
+        node.start();
+        until("the restart", () -> serves(node));
+        awaitComparisons();
+        return cluster.calls("bucket-digests") - before;
+    }
+
+    private void awaitComparisons() {
+        until("the comparisons", () -> cluster.nodes().stream()
+                .map(RestartScansTest::antiEntropy)
+                .allMatch(antiEntropy -> ring.nodes().stream().noneMatch(antiEntropy::isDue)));
+    }
+
+    private static AntiEntropy antiEntropy(SimNode node) {
+        return node.process().coordinator().repair().antiEntropy();
+    }
+
+    private static boolean serves(SimNode node) {
+        return node.isUp()
+                && node.process().coordinator() != null
+                && !node.process().isReceiving();
+    }
+
+    /** Checks only once a second, because a check of all nodes after every event would cost more than the events. */
+    private void until(String what, BooleanSupplier condition) {
+        for (int second = 0; !condition.getAsBoolean(); second++) {
+            assertThat(second).as("seconds until " + what).isLessThan(120);
+            cluster.time().run(SECONDS.toNanos(1));
+        }
+        cluster.history().verify();
+    }
+
+    private <A> A ask(SimNode node, BusMessage<A> message) {
+        Promise<A> answer = Promise.promise();
+        node.receive(message, SimSettings.TIMEOUT_MILLIS, done -> done.onComplete(answer), () -> answer.fail("reset"));
+        Future<A> result = answer.future();
+        cluster.time().runUntil(result::isComplete, SECONDS.toNanos(10));
+        assertThat(result.succeeded()).as(String.valueOf(result.cause())).isTrue();
+        return result.result();
+    }
+}
