@@ -32,7 +32,7 @@ final class EventBusWatch implements WatchTransport.Connection {
     static WatchTransport over(EventBusKvClient client) {
         return new WatchTransport() {
             @Override
-            public List<Node> nodes() {
+            public List<Node> nodes(WatchOptions watch) {
                 return List.of(options -> new EventBusWatch(client, options));
             }
 

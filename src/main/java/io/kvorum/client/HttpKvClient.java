@@ -49,7 +49,7 @@ final class HttpKvClient extends AbstractKvClient {
             }
             return answer.status() == NOT_MODIFIED ? null : readAnswer(request, answer);
         });
-        return transport.longPoll(call, request.timeout(), waitMillis);
+        return transport.longPoll(request.key(), call, request.timeout(), waitMillis);
     }
 
     @Override
@@ -105,7 +105,7 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     Future<KeyPage> page(KvRequest request, Duration patience) {
-        return transport.send(
+        return transport.sendToAny(
                 new SinglePayload<>(HttpRequests.of(request, HttpKvClient::pageAnswer), Payload.Policy.INSIST),
                 request.timeout(),
                 patience);
@@ -122,11 +122,10 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     public Future<Long> count(String prefix) {
-        // A short list goes first to detect an unresponsive node, because its timeout is much shorter than that of a
-        // count.
+        // A short list goes first to detect an outage, because its timeout is much shorter than that of a count.
         return list(ListOptions.of(prefix).limit(1)).compose(first -> {
             HttpCall<Long> call = HttpRequests.of(KvRequest.count(prefix), answer -> Answers.count(answer.json()));
-            return transport.send(new SinglePayload<>(call, Payload.Policy.ONCE), null, ListRetry.COUNTING);
+            return transport.sendToAny(new SinglePayload<>(call, Payload.Policy.ONCE), null, ListRetry.COUNTING);
         });
     }
 

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLContext;
  * @param batching whether concurrent calls to an endpoint are combined into one request; false by default
  * @param routeByKey whether each key goes to one of its replicas rather than to the first endpoint; false by default
  * @param retryWrites whether writes carry ids and are retried when their outcome is unknown; true by default
+ * @param discover whether the client also uses the other members of the cluster; false by default
  */
 public record KvClientOptions(
         List<String> endpoints,
@@ -39,7 +40,8 @@ public record KvClientOptions(
         Credentials credentials,
         boolean batching,
         boolean routeByKey,
-        boolean retryWrites) {
+        boolean retryWrites,
+        boolean discover) {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -60,6 +62,34 @@ public record KvClientOptions(
         checkPositive("connections", connections);
         checkPositive("waitQueue", waitQueue);
         checkPositive("maxAnswerBytes", maxAnswerBytes);
+    }
+
+    /** Creates options without discovery. */
+    public KvClientOptions(
+            List<String> endpoints,
+            Duration timeout,
+            Duration connectTimeout,
+            Duration backoff,
+            int connections,
+            int waitQueue,
+            int maxAnswerBytes,
+            Credentials credentials,
+            boolean batching,
+            boolean routeByKey,
+            boolean retryWrites) {
+        this(
+                endpoints,
+                timeout,
+                connectTimeout,
+                backoff,
+                connections,
+                waitQueue,
+                maxAnswerBytes,
+                credentials,
+                batching,
+                routeByKey,
+                retryWrites,
+                false);
     }
 
     /** Creates options with write retries enabled. */
@@ -148,8 +178,8 @@ public record KvClientOptions(
     /**
      * Returns the options as JSON. These fields are always present: {@code endpoints}, {@code timeoutMs},
      * {@code connectTimeoutMs}, {@code backoffMs}, {@code connections}, {@code waitQueue} and {@code maxAnswerBytes}.
-     * These are present if set: {@code batching}, {@code routeByKey}, {@code retryWrites}, {@code tlsAuthoritiesFile},
-     * {@code tlsCertificateFile}, {@code tlsKeyFile} and {@code tokenFile}. An {@code SSLContext}, a token or its
+     * These are present if set: {@code batching}, {@code routeByKey}, {@code retryWrites}, {@code discover},
+     * {@code tlsAuthoritiesFile}, {@code tlsCertificateFile}, {@code tlsKeyFile} and {@code tokenFile}. An {@code SSLContext}, a token or its
      * supplier is omitted, although {@link #fromJson} accepts {@code token}.
      */
     public JsonObject toJson() {
@@ -169,7 +199,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Sets the timeout for opening a connection. */
@@ -185,7 +216,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Sets how long an endpoint is tried last after its first failure. */
@@ -201,7 +233,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Sets the maximum number of connections per endpoint. */
@@ -217,7 +250,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Sets the maximum number of requests waiting for a connection, per endpoint. */
@@ -233,7 +267,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Sets the maximum size of a response, in bytes. */
@@ -249,7 +284,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /**
@@ -268,12 +304,13 @@ public record KvClientOptions(
                 credentials,
                 on,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /**
-     * Sets whether each key is sent to one of its replicas, and always to the same one while it is up. Otherwise all
-     * calls prefer the first endpoint. Only the configured endpoints are ever contacted.
+     * Sets whether each key is sent to one of its replicas, and always to the same one while it is up. Lists and
+     * watches are then spread over the nodes. Otherwise calls prefer the first endpoint.
      */
     public KvClientOptions routeByKey(boolean on) {
         return new KvClientOptions(
@@ -287,7 +324,8 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 on,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /**
@@ -307,6 +345,28 @@ public record KvClientOptions(
                 credentials,
                 batching,
                 routeByKey,
+                on,
+                discover);
+    }
+
+    /**
+     * Sets whether the client also uses the other members of the cluster, at their advertised addresses, and follows joins and leaves. It
+     * finds them in the background, and uses only those that it can reach and that belong to the cluster of the configured endpoints. If
+     * any endpoint uses HTTPS, so do all members. Combine this with {@link #routeByKey} to send each key to one of its replicas.
+     */
+    public KvClientOptions discover(boolean on) {
+        return new KvClientOptions(
+                endpoints,
+                timeout,
+                connectTimeout,
+                backoff,
+                connections,
+                waitQueue,
+                maxAnswerBytes,
+                credentials,
+                batching,
+                routeByKey,
+                retryWrites,
                 on);
     }
 
@@ -371,7 +431,8 @@ public record KvClientOptions(
                 all,
                 batching,
                 routeByKey,
-                retryWrites);
+                retryWrites,
+                discover);
     }
 
     /** Checks that a timeout is at least 1 ms, or null for the default. */

@@ -26,6 +26,7 @@ final class OptionsJson {
     private static final String BATCHING = "batching";
     private static final String ROUTE_BY_KEY = "routeByKey";
     private static final String RETRY_WRITES = "retryWrites";
+    private static final String DISCOVER = "discover";
     private static final String AUTHORITIES = "tlsAuthoritiesFile";
     private static final String CERTIFICATE = "tlsCertificateFile";
     private static final String KEY = "tlsKeyFile";
@@ -45,6 +46,7 @@ final class OptionsJson {
                     Map.entry(BATCHING, Kind.FLAG),
                     Map.entry(ROUTE_BY_KEY, Kind.FLAG),
                     Map.entry(RETRY_WRITES, Kind.FLAG),
+                    Map.entry(DISCOVER, Kind.FLAG),
                     Map.entry(TIMEOUT, Kind.NUMBER),
                     Map.entry(CONNECT_TIMEOUT, Kind.NUMBER),
                     Map.entry(BACKOFF, Kind.NUMBER),
@@ -72,6 +74,9 @@ final class OptionsJson {
         }
         if (!options.retryWrites()) {
             json.put(RETRY_WRITES, false);
+        }
+        if (options.discover()) {
+            json.put(DISCOVER, true);
         }
         Credentials credentials = options.credentials();
         putIfSet(json, AUTHORITIES, credentials.authorities());
@@ -118,7 +123,8 @@ final class OptionsJson {
                         said.has(TOKEN) ? new Token(said.text(TOKEN)) : null),
                 said.flag(BATCHING),
                 said.flag(ROUTE_BY_KEY),
-                !said.has(RETRY_WRITES) || said.flag(RETRY_WRITES));
+                !said.has(RETRY_WRITES) || said.flag(RETRY_WRITES),
+                said.flag(DISCOVER));
     }
 
     private static Path file(JsonFields said, String name) {

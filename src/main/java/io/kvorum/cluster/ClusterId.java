@@ -16,6 +16,9 @@ public final class ClusterId {
     /** The name of the {@link MemberEntry} attribute that holds the id. */
     public static final String ATTRIBUTE = "clusterId";
 
+    /** The header in which {@code /health/live} names the id, so that a client can check a node before it sends a token. */
+    public static final String HEADER = "X-Kvorum-Cluster-Id";
+
     private ClusterId() {}
 
     /** The cluster's id; empty until a node has proposed one, which requires level 2. */

@@ -104,7 +104,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
                 .post(Need.ADMIN, cluster::setLayout);
         path(Audience.CLUSTER, "/cluster/layout/cancel").post(Need.ADMIN, cluster::cancelMove);
         path(Audience.CLUSTER, "/cluster/ring").get(Need.MONITOR, cluster.show(new GetCluster(), ClusterJson::ring));
-        // Clients route their requests by these ranges. The response names no node, so any account may read it.
+        // Clients route their requests by these ranges, and discover the members here, so any account may read it.
         path(Audience.CLUSTER, "/cluster/ranges")
                 .get(Need.READ_OR_WRITE, cluster.show(new GetCluster(), ClusterJson::ranges));
         path(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);

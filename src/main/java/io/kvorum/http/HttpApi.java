@@ -125,7 +125,16 @@ public final class HttpApi {
                 new ExplainRoutes(gateway, rules),
                 new QuotaRoutes(config.node().id(), health::quotas),
                 new InternalRoutes(bus, rules, config, gate, readGate, taken, topology, clock, pinged),
-                new HealthRoutes(bus, config, health, readGate, serving, layout, () -> scraped(vertx, meters), version),
+                new HealthRoutes(
+                        bus,
+                        config,
+                        health,
+                        readGate,
+                        serving,
+                        topology,
+                        layout,
+                        () -> scraped(vertx, meters),
+                        version),
                 new ConsoleRoutes(config.http().console()));
     }
 

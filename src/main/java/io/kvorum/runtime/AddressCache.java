@@ -161,6 +161,11 @@ public final class AddressCache {
         }
     }
 
+    /** Forgets all other names. */
+    public synchronized void retain(Set<String> inUse) {
+        hosts.keySet().retainAll(inUse);
+    }
+
     /** The intended node did not answer at this address, so the other addresses of the name come first from now on. */
     public synchronized void tryLast(String name, String address) {
         Host host = hosts.get(name);

@@ -60,6 +60,18 @@ class OptionsTest {
     }
 
     @Test
+    void discovery_is_off_by_default_outlasts_other_setters_and_is_in_json_only_when_on() {
+        assertThat(KvClientOptions.of("h:1").toJson().fieldNames()).doesNotContain("discover");
+        KvClientOptions on = KvClientOptions.of("h:1")
+                .discover(true)
+                .routeByKey(true)
+                .retryWrites(false)
+                .authorities(Path.of("ca.pem"));
+        assertThat(on.discover()).isTrue();
+        assertThat(KvClientOptions.fromJson(on.toJson())).isEqualTo(on);
+    }
+
+    @Test
     void batching_and_routing_are_off_by_default_outlast_other_setters_and_are_in_json_only_when_on() {
         assertThat(KvClientOptions.of("h:1").toJson().fieldNames()).doesNotContain("batching", "routeByKey");
         KvClientOptions on = KvClientOptions.of("h:1")

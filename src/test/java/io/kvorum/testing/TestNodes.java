@@ -88,8 +88,12 @@ public final class TestNodes implements AutoCloseable {
                 && nodes.keySet().stream().allMatch(id -> topology(id).equals(first));
     }
 
-    private static ConditionFactory patiently() {
-        return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(POLL);
+    /** Nodes share the processors of this JVM, so a large cluster takes longer. */
+    private ConditionFactory patiently() {
+        return Awaitility.await()
+                .atMost(PATIENCE.multipliedBy(Math.max(1, ports.size() / 2 - 1)))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL);
     }
 
     private JsonObject topology(String id) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -34,6 +35,9 @@ public final class Endpoints {
     private static final long MUCH_SLOWER_MILLIS = 50;
 
     private final List<Endpoint> configured;
+    /** The configured endpoints, followed by the members that {@link Discovery} has found. */
+    private volatile List<Endpoint> all;
+
     private final long backoffMillis;
     private final LongSupplier nanoTime;
     /**
@@ -45,7 +49,7 @@ public final class Endpoints {
     /** The last failure record of each restored endpoint, valid until the end of its probation. Guarded by this. */
     private final Map<Endpoint, Trouble> restored = new HashMap<>();
 
-    private final Map<Endpoint, EndpointStats> stats = new HashMap<>();
+    private final Map<Endpoint, EndpointStats> stats = new ConcurrentHashMap<>();
     private volatile Set<Endpoint> farther = Set.of();
     private volatile Set<Endpoint> muchSlower = Set.of();
 
@@ -66,17 +70,41 @@ public final class Endpoints {
                 .toList();
         this.backoffMillis = options.backoff().toMillis();
         this.nanoTime = nanoTime;
-        configured.forEach(endpoint -> stats.put(endpoint, new EndpointStats(nanoTime.getAsLong())));
+        this.all = configured;
+        configured.forEach(this::stats);
+    }
+
+    public List<Endpoint> configured() {
+        return configured;
+    }
+
+    /** Returns all endpoints, the configured ones first. */
+    public List<Endpoint> all() {
+        return all;
+    }
+
+    /** Replaces the endpoints, and forgets all others. Calls that are still using one of those are not affected. */
+    public synchronized void use(List<Endpoint> endpoints) {
+        all = List.copyOf(endpoints);
+        Set<Endpoint> inUse = Set.copyOf(endpoints);
+        stats.keySet().retainAll(inUse);
+        restored.keySet().retainAll(inUse);
+        Map<Endpoint, Trouble> changed = new HashMap<>(troubled);
+        changed.keySet().retainAll(inUse);
+        troubled = changed;
     }
 
     public EndpointStats stats(Endpoint endpoint) {
-        return stats.get(endpoint);
+        EndpointStats known = stats.get(endpoint);
+        return known != null
+                ? known
+                : stats.computeIfAbsent(endpoint, first -> new EndpointStats(nanoTime.getAsLong()));
     }
 
     /** Records the round-trip time of a probe, and works out again which endpoints are distant. */
     public synchronized void probed(Endpoint endpoint, long tookMillis) {
         stats(endpoint).probed(tookMillis);
-        long nearest = configured.stream()
+        long nearest = all.stream()
                 .filter(each -> !isInTrouble(each))
                 .mapToLong(each -> stats(each).roundTripMillis())
                 .filter(millis -> millis >= 0)
@@ -87,7 +115,7 @@ public final class Endpoints {
     }
 
     private Set<Endpoint> beyond(long millis) {
-        Set<Endpoint> found = new HashSet<>(configured);
+        Set<Endpoint> found = new HashSet<>(all);
         found.removeIf(endpoint -> stats(endpoint).roundTripMillis() <= millis);
         return found;
     }
@@ -104,7 +132,7 @@ public final class Endpoints {
 
     /** Returns all endpoints, best first. */
     public List<Endpoint> inOrder() {
-        return inOrder(configured);
+        return inOrder(all);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.connection.Handshakes;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +35,7 @@ public final class HealthChecks {
     private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Probe probe;
-    private final Map<Endpoint, Check> checks = new HashMap<>();
+    private final Map<Endpoint, Check> checks = new ConcurrentHashMap<>();
     private final AtomicInteger callsSinceSurvey = new AtomicInteger();
     private volatile long nextSurveyNanos;
 
@@ -74,13 +73,21 @@ public final class HealthChecks {
         this.nanoTime = nanoTime;
         this.probe = probe;
         this.nextSurveyNanos = nanoTime.getAsLong();
-        endpoints.inOrder().forEach(endpoint -> checks.put(endpoint, new Check(endpoint)));
+    }
+
+    private Check checkOf(Endpoint endpoint) {
+        return checks.computeIfAbsent(endpoint, Check::new);
+    }
+
+    /** Forgets the other endpoints, but keeps monitoring those that still serve a watch. */
+    public void retain(Set<Endpoint> inUse) {
+        checks.values().removeIf(check -> !inUse.contains(check.endpoint) && check.watchers.isEmpty());
     }
 
     /** Probes an endpoint at which a call has waited unusually long, unless it was probed recently. */
     public void suspect(Endpoint endpoint) {
-        Check check = checks.get(endpoint);
-        if (checks.size() > 1 && check.isDue() && !endpoints.isSilent(endpoint)) {
+        Check check = checkOf(endpoint);
+        if (endpoints.all().size() > 1 && check.isDue() && !endpoints.isSilent(endpoint)) {
             scheduler.soon(check::runIfDue);
         }
     }
@@ -91,7 +98,7 @@ public final class HealthChecks {
      * @param leave called at most once, with the reason why the watch should reconnect
      */
     public Scheduler.Cancellable watch(Endpoint endpoint, Consumer<String> leave) {
-        Check check = checks.get(endpoint);
+        Check check = checkOf(endpoint);
         // A watch that starts at an unhealthy endpoint has usually found no better one, and must not be told to leave
         // again and again.
         Watcher watcher = new Watcher(leave, endpoints.isInTrouble(endpoint));
@@ -122,12 +129,13 @@ public final class HealthChecks {
      */
     public void survey() {
         long now = nanoTime.getAsLong();
-        if (checks.size() > 1
-                && callsSinceSurvey.incrementAndGet() >= CALLS_PER_SURVEY_PROBE * checks.size()
+        if (endpoints.all().size() > 1
+                && callsSinceSurvey.incrementAndGet()
+                        >= CALLS_PER_SURVEY_PROBE * endpoints.all().size()
                 && now - nextSurveyNanos >= 0) {
             nextSurveyNanos = now + SURVEY_INTERVAL_NANOS;
             callsSinceSurvey.set(0);
-            scheduler.soon(() -> checks.keySet().forEach(probe::send));
+            scheduler.soon(() -> endpoints.all().forEach(probe::send));
         }
     }
 

@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -31,6 +32,11 @@ final class HealthProbe {
 
     HealthProbe(HttpTransport transport) {
         this.transport = transport;
+    }
+
+    /** Forgets the other endpoints. */
+    void retain(Set<Endpoint> inUse) {
+        pending.keySet().retainAll(inUse);
     }
 
     /** Like {@link #send}, but concurrent callers share one probe. Each caller gets the result on its own context. */

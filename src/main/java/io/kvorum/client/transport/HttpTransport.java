@@ -7,10 +7,11 @@ import io.kvorum.client.connection.Connector;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.connection.Handshakes;
 import io.kvorum.client.connection.OldAddressCheck;
+import io.kvorum.client.failover.Discovery;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.HealthChecks;
 import io.kvorum.client.failover.HealthChecks.Report;
-import io.kvorum.client.failover.KeyRouting;
+import io.kvorum.client.failover.NodeRanges;
 import io.kvorum.client.failover.RetryBudget;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.HttpRequests;
@@ -54,6 +55,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +65,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The connections, endpoint health and retry budget of one client, shared by all its calls. Each call runs as a
@@ -132,8 +135,9 @@ public final class HttpTransport {
      */
     private final Map<Endpoint, AtomicInteger> pooled = new ConcurrentHashMap<>();
 
-    /** Null when all calls prefer the first endpoint. */
-    private final KeyRouting routing;
+    private final AddressCache addresses;
+    private final DiscoveredMembers members;
+    private final EndpointChoice choice;
 
     /**
      * The context on which all key operations run, so that they can share batches. It belongs to no verticle. Null
@@ -173,16 +177,16 @@ public final class HttpTransport {
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
         this.names = new FreshNames(vertx);
-        AddressCache addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
+        this.addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
         this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
         this.connector = new Connector(http, addresses, HttpTransport::nanoTime);
         this.longHttp = client(settings, MAX_LONG_REQUESTS);
         this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
-        List<Endpoint> all = endpoints.inOrder();
-        this.routing = options.routeByKey() && all.size() > 1
-                ? new KeyRouting(all, endpoint -> ask(endpoint, KeyRouting.RANGES), HttpTransport::nanoTime)
-                : null;
+        Discovery discovery =
+                new Discovery(endpoints.configured(), options.discover(), new DiscoveryHost(), HttpTransport::nanoTime);
+        this.members = new DiscoveredMembers(this, discovery::clusterId);
+        this.choice = new EndpointChoice(options, endpoints, discovery, readRuns);
         Context own = VertxContexts.create(vertx);
         Scheduler ownTimers = new VertxScheduler(vertx, own, CLOCK);
         this.batchContext = options.batching() ? own : null;
@@ -229,14 +233,19 @@ public final class HttpTransport {
      * @param patience the timeout that the client enforces
      */
     public <T> Future<T> send(Payload<T> call, Duration timeout, Duration patience) {
-        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, endpoints.inOrder()));
+        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, choice.inOrder()));
     }
 
-    /** Sends a read that a node may hold for {@code waitMillis}, in addition to the timeout. */
-    public <T> Future<T> longPoll(HttpCall<T> call, Duration timeout, long waitMillis) {
+    /** Like {@link #send(Payload, Duration, Duration)}, for a list or count, which are spread over the nodes. */
+    public <T> Future<T> sendToAny(Payload<T> call, Duration timeout, Duration patience) {
+        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, choice.anyNode()));
+    }
+
+    /** Sends a read of the key that a node may hold for {@code waitMillis}, in addition to the timeout. */
+    public <T> Future<T> longPoll(String key, HttpCall<T> call, Duration timeout, long waitMillis) {
         Payload<T> read = new SinglePayload<>(call, Payload.Policy.ONCE);
         Duration patience = patience(timeout);
-        return start(new RetryingCall<>(this, read, timers, timeout, patience, waitMillis, endpoints.inOrder()));
+        return start(new RetryingCall<>(this, read, timers, timeout, patience, waitMillis, choice.following(key)));
     }
 
     private Duration patience(Duration timeout) {
@@ -257,15 +266,16 @@ public final class HttpTransport {
         Duration timeout = request.timeout();
         Duration patience = patience(timeout);
         if (batchContext == null) {
-            Future<T> result = start(new RetryingCall<>(this, call, timers, timeout, patience, null, byKey(request)));
-            return routing == null ? result : result.andThen(ended -> readRuns.saw(ended.result()));
+            Future<T> result =
+                    start(new RetryingCall<>(this, call, timers, timeout, patience, null, choice.byKey(request)));
+            return choice.routesKeys() ? result.andThen(ended -> readRuns.saw(ended.result())) : result;
         }
         Context caller = vertx.getOrCreateContext();
         Promise<T> told = Promise.promise();
         // The call is started inside compose, so that the caller is told of any exception.
         batchContext.runOnContext(v -> Future.succeededFuture()
                 .compose(now -> {
-                    List<Endpoint> preferred = fitsBatch ? inBatches(request) : byKey(request);
+                    List<Endpoint> preferred = fitsBatch ? choice.inBatches(request, outboxes) : choice.byKey(request);
                     return new RetryingCall<>(this, call, outboxes.scheduler(), timeout, patience, null, preferred)
                             .startInOutboxes(request, fitsBatch);
                 })
@@ -275,28 +285,6 @@ public final class HttpTransport {
                     caller.runOnContext(back -> told.handle(result));
                 }));
         return told.future();
-    }
-
-    private List<Endpoint> byKey(KvRequest request) {
-        // With one connection, all calls for a key must use the same endpoint to stay in order.
-        if (routing != null && options.connections() > 1 && request.needsRound()) {
-            return endpoints.inOrder(routing.preferredForRound(request.key()));
-        }
-        if (routing != null && options.connections() > 1 && readRuns.takes(request)) {
-            return endpoints.nearestFirst(routing.preferredBy(request.key()));
-        }
-        return routing == null ? endpoints.inOrder() : endpoints.inOrder(routing.preferredBy(request.key()));
-    }
-
-    /**
-     * Orders the endpoints for a call that fits into a batch. With one connection, calls take effect in the order in
-     * which they were made, so a read must then stay behind the writes to its key instead of joining a
-     * {@linkplain ReadRuns run}.
-     */
-    private List<Endpoint> inBatches(KvRequest request) {
-        return routing != null && options.connections() > 1 && readRuns.takes(request) && outboxes.expectBatches()
-                ? endpoints.nearestFirst(routing.preferredInRun(request.key(), readRuns.next()))
-                : byKey(request);
     }
 
     /** Sends a request to the given endpoint only, without failover. */
@@ -317,6 +305,10 @@ public final class HttpTransport {
 
     public Outboxes outboxes() {
         return outboxes;
+    }
+
+    public EndpointChoice choice() {
+        return choice;
     }
 
     public HealthChecks healthChecks() {
@@ -477,6 +469,9 @@ public final class HttpTransport {
     }
 
     private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions requestOptions) {
+        if (options.discover() && !endpoints.configured().contains(endpoint)) {
+            return members.request(endpoint, () -> pool.request(requestOptions), requestOptions.getConnectTimeout());
+        }
         Future<HttpClientRequest> connected = pool.request(requestOptions);
         if (!endpoint.ssl() || !ClientTls.mayShowCertificate(options.credentials())) {
             return connected;
@@ -545,6 +540,32 @@ public final class HttpTransport {
         oldAddresses.close();
         names.close();
         return Future.join(http.close(), longHttp.close()).mapEmpty();
+    }
+
+    /** Carries the requests of {@link Discovery}, and drops the state of members that are no longer in use. */
+    private final class DiscoveryHost implements Discovery.Host {
+        @Override
+        public Future<Optional<NodeRanges>> ask(Endpoint endpoint) {
+            return endpoints.configured().contains(endpoint)
+                    ? HttpTransport.this.ask(endpoint, NodeRanges.REQUEST)
+                    : members.ranges(endpoint);
+        }
+
+        @Override
+        public void use(List<Endpoint> all) {
+            if (all.equals(endpoints.all())) {
+                return;
+            }
+            Set<Endpoint> inUse = Set.copyOf(all);
+            endpoints.use(all);
+            healthChecks.retain(inUse);
+            probe.retain(inUse);
+            pooled.keySet().retainAll(inUse);
+            addresses.retain(all.stream().map(Endpoint::host).collect(Collectors.toSet()));
+            if (batchContext != null) {
+                batchContext.runOnContext(now -> outboxes.retain(inUse));
+            }
+        }
     }
 
     /** A scheduler for Vert.x timers, which fire on the context that set them. */

@@ -5,6 +5,7 @@ import io.kvorum.port.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The {@link Outbox}es of one client. They share one {@link Linger}, because a caller's next call may go to another
@@ -44,6 +45,14 @@ public final class Outboxes {
                 .computeIfAbsent(endpoint, first -> new Outbox(transport, scheduler, linger, endpoint))
                 .add(call);
         linger.callCame();
+    }
+
+    /** Drops the outboxes of the other endpoints, unless they still hold calls. */
+    void retain(Set<Endpoint> inUse) {
+        byEndpoint
+                .entrySet()
+                .removeIf(entry ->
+                        !inUse.contains(entry.getKey()) && entry.getValue().calls() == 0);
     }
 
     /** Whether so many calls are queued, in flight or expected that one more is likely to share a batch. */

@@ -70,10 +70,13 @@ public final class HttpWatch implements WatchTransport.Connection {
     public static WatchTransport over(HttpTransport transport, Duration silence) {
         return new WatchTransport() {
             @Override
-            public List<Node> nodes() {
+            public List<Node> nodes(WatchOptions watch) {
                 transport.healthChecks().probeRested();
                 // Each endpoint is chosen only when it is needed, which may be days after the round began.
-                List<Endpoint> untried = new ArrayList<>(transport.endpoints().inOrder());
+                List<Endpoint> untried = new ArrayList<>(
+                        watch.exact()
+                                ? transport.choice().following(watch.prefix())
+                                : transport.choice().anyNode());
                 return Collections.nCopies(untried.size(), options -> {
                     Endpoint best = transport.endpoints().inOrder(untried).get(0);
                     untried.remove(best);
@@ -104,6 +107,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     }
 
     private void read() {
+        transport.choice().keepDiscovering();
         expectWithin(silence);
         stream.fetch(1);
     }

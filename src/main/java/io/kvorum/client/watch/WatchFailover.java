@@ -86,7 +86,7 @@ public final class WatchFailover {
     }
 
     private Future<List<WatchEvent>> beginRound() {
-        left.addAll(transport.nodes());
+        left.addAll(transport.nodes(options));
         return connect();
     }
 

@@ -16,8 +16,8 @@ public interface WatchTransport {
      */
     Duration SILENCE = Duration.ofSeconds(15);
 
-    /** Returns the nodes to try, best first. */
-    List<Node> nodes();
+    /** Returns the nodes to try for this watch, best first. */
+    List<Node> nodes(WatchOptions watch);
 
     /**
      * Records that a node has rejected the access token, and returns whether the next connection may have a different

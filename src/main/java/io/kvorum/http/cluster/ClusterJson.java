@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
 import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
 import io.kvorum.json.JsonBytes;
@@ -79,15 +80,17 @@ public final class ClusterJson {
     }
 
     /**
-     * Encodes this node's key ranges as {@code {"ranges","first","cluster","clusterId"}}: the ranges for which it is a
+     * Encodes this node's key ranges as {@code {"ranges","first","cluster","clusterId","address","members"}}: the ranges for which it is a
      * replica, and those for which it is first in the preference list. A node that is not a member has none. The
-     * cluster id is included because a backup needs it and has only the right to read.
+     * cluster id is included because a backup needs it and has only the right to read. Clients discover the cluster
+     * by the addresses of the members; a node names its own only while it is one.
      */
     public static byte[] ranges(ClusterView view) {
-        Optional<String> self = view.members().stream()
+        Optional<Member> own = view.members().stream()
                 .filter(MemberView::self)
-                .map(own -> own.member().id())
+                .map(MemberView::member)
                 .findAny();
+        Optional<String> self = own.map(Member::id);
         KeyRanges held = self.map(view.ring()::rangesOf).orElse(KeyRanges.NONE);
         KeyRanges first = self.map(view.ring()::firstRangesOf).orElse(KeyRanges.NONE);
         return JsonBytes.line(json -> {
@@ -98,6 +101,14 @@ public final class ClusterJson {
             if (id.isPresent()) {
                 json.writeStringField("clusterId", id.get());
             }
+            if (own.isPresent()) {
+                json.writeStringField("address", own.get().address());
+            }
+            json.writeArrayFieldStart("members");
+            for (MemberView member : view.members()) {
+                json.writeString(member.member().address());
+            }
+            json.writeEndArray();
         });
     }
 

@@ -6,7 +6,9 @@ import io.kvorum.bus.CoordinatorMessages.MemberView;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.GetStats;
 import io.kvorum.bus.StorageMessages.Stats;
+import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.NodeHealth;
+import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -22,6 +24,7 @@ import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The routes for health probes and metrics: {@code /health…} and {@code /metrics}. */
@@ -42,6 +45,7 @@ public final class HealthRoutes {
     private final HealthSource health;
     private final ReadGate readGate;
     private final ServingCheck serving;
+    private final Supplier<Topology> topology;
     private final Supplier<Layout> layout;
     private final Supplier<Future<String>> scrape;
     private final String version;
@@ -52,6 +56,7 @@ public final class HealthRoutes {
             HealthSource health,
             ReadGate readGate,
             ServingCheck serving,
+            Supplier<Topology> topology,
             Supplier<Layout> layout,
             Supplier<Future<String>> scrape,
             String version) {
@@ -60,12 +65,16 @@ public final class HealthRoutes {
         this.health = health;
         this.readGate = readGate;
         this.serving = serving;
+        this.topology = topology;
         this.layout = layout;
         this.scrape = scrape;
         this.version = version;
     }
 
     public Future<Answer> live(Exchange exchange) {
+        Optional.ofNullable(topology.get())
+                .flatMap(ClusterId::of)
+                .ifPresent(id -> exchange.putHeader(ClusterId.HEADER, id));
         return Future.succeededFuture(Answer.json(LIVE));
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,17 +40,41 @@ class KeyRoutingTest {
     private final List<Endpoint> asked = new ArrayList<>();
     private long now;
 
+    private Discovery discovery(Endpoint... endpoints) {
+        Discovery.Host host = new Discovery.Host() {
+            @Override
+            public Future<Optional<NodeRanges>> ask(Endpoint endpoint) {
+                asked.add(endpoint);
+                KeyRanges first = endpoint.equals(C) ? LOWER_HALF : KeyRanges.NONE;
+                return told.containsKey(endpoint)
+                        ? Future.succeededFuture(
+                                Optional.of(new NodeRanges(told.get(endpoint), first, "id", "", List.of("other:1"))))
+                        : Future.failedFuture("down");
+            }
+
+            @Override
+            public void use(List<Endpoint> inUse) {
+                assertThat(inUse).containsExactly(endpoints);
+            }
+        };
+        return new Discovery(List.of(endpoints), false, host, () -> now);
+    }
+
     private KeyRouting routing(Endpoint... endpoints) {
-        return new KeyRouting(
-                List.of(endpoints),
-                endpoint -> {
-                    asked.add(endpoint);
-                    return told.containsKey(endpoint)
-                            ? Future.succeededFuture(new KeyRouting.Ranges(
-                                    told.get(endpoint), endpoint.equals(C) ? LOWER_HALF : KeyRanges.NONE))
-                            : Future.failedFuture("down");
-                },
-                () -> now);
+        return discovery(endpoints).routing();
+    }
+
+    @Test
+    void lists_spread_evenly_over_the_endpoints_that_have_keys() {
+        told.putAll(Map.of(A, LOWER_HALF, B, KeyRanges.NONE));
+        KeyRouting routing = routing(A, B, C);
+
+        Map<Endpoint, Long> shares = IntStream.range(0, 900)
+                .mapToObj(draw -> routing.shuffled(draw).get(0))
+                .collect(Collectors.groupingBy(first -> first, Collectors.counting()));
+
+        assertThat(shares).containsOnlyKeys(A, C);
+        assertThat(shares.values()).allMatch(share -> share > 400);
     }
 
     @Test
@@ -87,17 +112,20 @@ class KeyRoutingTest {
     @Test
     void ranges_are_asked_for_twice_a_minute_and_outlast_an_outage() {
         told.putAll(Map.of(A, KeyRanges.NONE, B, KeyRanges.ALL));
-        KeyRouting routing = routing(A, B);
-        assertThat(KEYS).allMatch(key -> routing.preferredBy(key).get(0).equals(B));
+        Discovery discovery = discovery(A, B);
+        assertThat(KEYS)
+                .allMatch(key -> discovery.routing().preferredBy(key).get(0).equals(B));
         assertThat(asked).containsExactly(A, B);
 
         told.clear();
         now += TimeUnit.SECONDS.toNanos(30);
-        assertThat(KEYS).allMatch(key -> routing.preferredBy(key).get(0).equals(B));
+        assertThat(KEYS)
+                .allMatch(key -> discovery.routing().preferredBy(key).get(0).equals(B));
 
         told.putAll(Map.of(A, KeyRanges.ALL, B, KeyRanges.NONE));
         now += TimeUnit.SECONDS.toNanos(30);
-        assertThat(KEYS).allMatch(key -> routing.preferredBy(key).get(0).equals(A));
+        assertThat(KEYS)
+                .allMatch(key -> discovery.routing().preferredBy(key).get(0).equals(A));
         assertThat(asked).hasSize(6);
     }
 
@@ -105,8 +133,12 @@ class KeyRoutingTest {
     void only_an_answer_with_ranges_tells_any() {
         assertThat(Stream.of("{\"ranges\":\"\"}", "{\"ranges\":\"7\"}", "{\"code\":\"no_such_route\"}", "<html>")
                         .map(body -> new HttpCall.Answer(200, Buffer.buffer(body), "id", null, false))
-                        .map(KeyRouting.RANGES.parser()))
-                .containsExactly(new KeyRouting.Ranges(KeyRanges.NONE, KeyRanges.NONE), null, null, null);
+                        .map(NodeRanges.REQUEST.parser()))
+                .containsExactly(
+                        Optional.of(new NodeRanges(KeyRanges.NONE, KeyRanges.NONE, "", "", List.of())),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
     }
 
     @Test

@@ -53,7 +53,8 @@ public final class KvorumBuilder {
                 options.credentials(),
                 options.batching(),
                 options.routeByKey(),
-                options.retryWrites()));
+                options.retryWrites(),
+                options.discover()));
     }
 
     /** Sets the timeout for a whole request, including failover; 5 seconds by default. */
@@ -110,6 +111,15 @@ public final class KvorumBuilder {
      */
     public KvorumBuilder routeByKey(boolean on) {
         return with(options.routeByKey(on));
+    }
+
+    /**
+     * Sets whether the client also uses the other members of the cluster, at their advertised addresses, and follows
+     * joins and leaves; false by default. It finds them in the background, and uses only those that it can reach and that
+     * belong to the cluster of the configured endpoints. If any endpoint uses HTTPS, so do all members.
+     */
+    public KvorumBuilder discover(boolean on) {
+        return with(options.discover(on));
     }
 
     /**

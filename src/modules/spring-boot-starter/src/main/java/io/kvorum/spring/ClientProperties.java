@@ -65,6 +65,7 @@ public final class ClientProperties {
         set("kvorum.r", properties.r(), builder::r);
         set("kvorum.w", properties.w(), builder::w);
         builder.retryWrites(properties.retryWrites());
+        builder.discover(properties.discover());
         if (details.getToken() != null) {
             builder.token(details.getToken());
         } else {

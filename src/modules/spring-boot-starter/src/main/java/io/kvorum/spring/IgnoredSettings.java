@@ -35,7 +35,8 @@ final class IgnoredSettings implements SmartInitializingSingleton {
             "r",
             "w",
             "ssl",
-            "retry-writes");
+            "retry-writes",
+            "discover");
     private static final List<String> OF_CACHES = under(
             "kvorum.cache",
             "namespace",

@@ -27,6 +27,7 @@ import org.springframework.util.unit.DataSize;
  * @param cache Cache settings.
  * @param config Settings for imported configuration.
  * @param retryWrites Whether to retry a write whose outcome is unknown, using an id.
+ * @param discover Whether to also use the other members of the cluster, at their advertised addresses.
  */
 @ConfigurationProperties(prefix = "kvorum", ignoreUnknownFields = false)
 public record KvorumProperties(
@@ -42,7 +43,8 @@ public record KvorumProperties(
         @DefaultValue Session session,
         @DefaultValue @NestedConfigurationProperty KvorumCacheProperties cache,
         @DefaultValue @NestedConfigurationProperty KvorumConfigProperties config,
-        @DefaultValue("true") boolean retryWrites) {
+        @DefaultValue("true") boolean retryWrites,
+        @DefaultValue("false") boolean discover) {
 
     /**
      * TLS settings, as either an SSL bundle or PEM files. With either, host:port means HTTPS.

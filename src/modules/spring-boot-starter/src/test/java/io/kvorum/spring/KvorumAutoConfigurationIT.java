@@ -304,4 +304,13 @@ class KvorumAutoConfigurationIT {
         assertThat(ClientProperties.toBuilder(new MockEnvironment().withProperty("kvorum.retry-writes", "false")))
                 .hasFieldOrPropertyWithValue("options.retryWrites", false);
     }
+
+    @Test
+    void client_discovers_members_only_if_the_property_turns_that_on() {
+        assertThat(ClientProperties.toBuilder(new MockEnvironment()))
+                .hasFieldOrPropertyWithValue("options.discover", false);
+        assertThat(ClientProperties.toBuilder(new MockEnvironment().withProperty("kvorum.discover", "true"))
+                        .endpoints("other:1"))
+                .hasFieldOrPropertyWithValue("options.discover", true);
+    }
 }

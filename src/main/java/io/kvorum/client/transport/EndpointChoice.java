@@ -1,0 +1,107 @@
+package io.kvorum.client.transport;
+
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.connection.Endpoint;
+import io.kvorum.client.failover.Discovery;
+import io.kvorum.client.failover.Endpoints;
+import io.kvorum.client.protocol.KvRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The endpoints that each kind of call tries, best first. Thread-safe, except where a method says otherwise. */
+public final class EndpointChoice {
+    /**
+     * A call tries discovered members only among this many best endpoints. It divides its timeout among its endpoints, so
+     * with all members of a large cluster no attempt would have time to succeed.
+     */
+    private static final int BEST = 3;
+
+    private final KvClientOptions options;
+    private final Endpoints endpoints;
+    private final Discovery discovery;
+    private final ReadRuns readRuns;
+
+    /** Whether calls may go to another endpoint than the first. */
+    private final boolean spreads;
+
+    private final boolean routesKeys;
+
+    EndpointChoice(KvClientOptions options, Endpoints endpoints, Discovery discovery, ReadRuns readRuns) {
+        this.options = options;
+        this.endpoints = endpoints;
+        this.discovery = discovery;
+        this.readRuns = readRuns;
+        this.spreads = options.discover()
+                || (options.routeByKey() && endpoints.configured().size() > 1);
+        this.routesKeys = spreads && options.routeByKey();
+    }
+
+    boolean routesKeys() {
+        return routesKeys;
+    }
+
+    /** For a call that prefers the configured order. */
+    List<Endpoint> inOrder() {
+        keepDiscovering();
+        return limited(endpoints.inOrder());
+    }
+
+    /** Counts as use of the client, for which it keeps following the members. */
+    public void keepDiscovering() {
+        if (options.discover()) {
+            discovery.refreshIfDue();
+        }
+    }
+
+    /** For a list or the watch of a prefix, which any node serves equally well. */
+    public List<Endpoint> anyNode() {
+        return spreads
+                ? limited(endpoints.nearestFirst(
+                        discovery.routing().shuffled(ThreadLocalRandom.current().nextInt())))
+                : inOrder();
+    }
+
+    /** For a watch or long poll of a key. Those of one key meet at one node, which follows the key once for all. */
+    public List<Endpoint> following(String key) {
+        return spreads ? limited(endpoints.nearestFirst(discovery.routing().preferredBy(key))) : inOrder();
+    }
+
+    /** For a read or write of one key. */
+    List<Endpoint> byKey(KvRequest request) {
+        if (!routesKeys) {
+            return inOrder();
+        }
+        // With one connection, all calls for a key must use the same endpoint to stay in order.
+        if (options.connections() > 1 && request.needsRound()) {
+            return limited(endpoints.inOrder(discovery.routing().preferredForRound(request.key())));
+        }
+        List<Endpoint> preferred = discovery.routing().preferredBy(request.key());
+        return limited(suitsAnyReplica(request) ? endpoints.nearestFirst(preferred) : endpoints.inOrder(preferred));
+    }
+
+    /**
+     * For a call that fits into a batch. With one connection, calls take effect in the order in which they were made, so
+     * a read must then stay behind the writes to its key instead of joining a {@linkplain ReadRuns run}. Confined to the
+     * context of the outboxes.
+     */
+    List<Endpoint> inBatches(KvRequest request, Outboxes outboxes) {
+        return routesKeys && suitsAnyReplica(request) && outboxes.expectBatches()
+                ? limited(endpoints.nearestFirst(discovery.routing().preferredInRun(request.key(), readRuns.next())))
+                : byKey(request);
+    }
+
+    private boolean suitsAnyReplica(KvRequest request) {
+        return options.connections() > 1 && readRuns.takes(request);
+    }
+
+    /** Keeps the {@link #BEST} endpoints and all configured ones, so that discovery takes no endpoint away from a call. */
+    private List<Endpoint> limited(List<Endpoint> order) {
+        if (!options.discover() || order.size() <= BEST) {
+            return order;
+        }
+        List<Endpoint> limited = new ArrayList<>(order.subList(0, BEST));
+        order.stream().skip(BEST).filter(endpoints.configured()::contains).forEach(limited::add);
+        return limited;
+    }
+}
