@@ -35,7 +35,7 @@ public final class Endpoints {
     private static final long MUCH_SLOWER_MILLIS = 50;
 
     private final List<Endpoint> configured;
-    /** The configured endpoints, followed by the members that {@link Discovery} has found. */
+    /** The configured endpoints, followed by the members that {@link MemberDiscovery} has found. */
     private volatile List<Endpoint> all;
 
     private final long backoffMillis;

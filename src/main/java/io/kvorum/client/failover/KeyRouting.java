@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The routing of keys to endpoints that are their replicas, by the ranges that {@link Discovery} has learned. Rendezvous
+ * The routing of keys to endpoints that are their replicas, by the ranges that {@link MemberDiscovery} has learned. Rendezvous
  * hashing chooses among the replicas, so a key keeps its endpoint whatever happens to the others. Any node serves any
  * key, so outdated ranges cost only an extra hop. Immutable.
  */

@@ -2,8 +2,8 @@ package io.kvorum.client.transport;
 
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.failover.Discovery;
 import io.kvorum.client.failover.Endpoints;
+import io.kvorum.client.failover.MemberDiscovery;
 import io.kvorum.client.protocol.KvRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class EndpointChoice {
 
     private final KvClientOptions options;
     private final Endpoints endpoints;
-    private final Discovery discovery;
+    private final MemberDiscovery discovery;
     private final ReadRuns readRuns;
 
     /** Whether calls may go to another endpoint than the first. */
@@ -27,7 +27,7 @@ public final class EndpointChoice {
 
     private final boolean routesKeys;
 
-    EndpointChoice(KvClientOptions options, Endpoints endpoints, Discovery discovery, ReadRuns readRuns) {
+    EndpointChoice(KvClientOptions options, Endpoints endpoints, MemberDiscovery discovery, ReadRuns readRuns) {
         this.options = options;
         this.endpoints = endpoints;
         this.discovery = discovery;

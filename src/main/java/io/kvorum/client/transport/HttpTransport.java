@@ -7,10 +7,10 @@ import io.kvorum.client.connection.Connector;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.connection.Handshakes;
 import io.kvorum.client.connection.OldAddressCheck;
-import io.kvorum.client.failover.Discovery;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.HealthChecks;
 import io.kvorum.client.failover.HealthChecks.Report;
+import io.kvorum.client.failover.MemberDiscovery;
 import io.kvorum.client.failover.NodeRanges;
 import io.kvorum.client.failover.RetryBudget;
 import io.kvorum.client.http.HttpCall;
@@ -183,8 +183,8 @@ public final class HttpTransport {
         this.longHttp = client(settings, MAX_LONG_REQUESTS);
         this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
-        Discovery discovery =
-                new Discovery(endpoints.configured(), options.discover(), new DiscoveryHost(), HttpTransport::nanoTime);
+        MemberDiscovery discovery = new MemberDiscovery(
+                endpoints.configured(), options.discover(), new DiscoveryHost(), HttpTransport::nanoTime);
         this.members = new DiscoveredMembers(this, discovery::clusterId);
         this.choice = new EndpointChoice(options, endpoints, discovery, readRuns);
         Context own = VertxContexts.create(vertx);
@@ -542,8 +542,8 @@ public final class HttpTransport {
         return Future.join(http.close(), longHttp.close()).mapEmpty();
     }
 
-    /** Carries the requests of {@link Discovery}, and drops the state of members that are no longer in use. */
-    private final class DiscoveryHost implements Discovery.Host {
+    /** Carries the requests of {@link MemberDiscovery}, and drops the state of members that are no longer in use. */
+    private final class DiscoveryHost implements MemberDiscovery.Host {
         @Override
         public Future<Optional<NodeRanges>> ask(Endpoint endpoint) {
             return endpoints.configured().contains(endpoint)

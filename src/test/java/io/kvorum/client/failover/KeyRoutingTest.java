@@ -40,8 +40,8 @@ class KeyRoutingTest {
     private final List<Endpoint> asked = new ArrayList<>();
     private long now;
 
-    private Discovery discovery(Endpoint... endpoints) {
-        Discovery.Host host = new Discovery.Host() {
+    private MemberDiscovery discovery(Endpoint... endpoints) {
+        MemberDiscovery.Host host = new MemberDiscovery.Host() {
             @Override
             public Future<Optional<NodeRanges>> ask(Endpoint endpoint) {
                 asked.add(endpoint);
@@ -57,7 +57,7 @@ class KeyRoutingTest {
                 assertThat(inUse).containsExactly(endpoints);
             }
         };
-        return new Discovery(List.of(endpoints), false, host, () -> now);
+        return new MemberDiscovery(List.of(endpoints), false, host, () -> now);
     }
 
     private KeyRouting routing(Endpoint... endpoints) {
@@ -112,7 +112,7 @@ class KeyRoutingTest {
     @Test
     void ranges_are_asked_for_twice_a_minute_and_outlast_an_outage() {
         told.putAll(Map.of(A, KeyRanges.NONE, B, KeyRanges.ALL));
-        Discovery discovery = discovery(A, B);
+        MemberDiscovery discovery = discovery(A, B);
         assertThat(KEYS)
                 .allMatch(key -> discovery.routing().preferredBy(key).get(0).equals(B));
         assertThat(asked).containsExactly(A, B);

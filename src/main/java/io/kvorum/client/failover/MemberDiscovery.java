@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  *
  * <p>Thread-safe.
  */
-public final class Discovery {
+public final class MemberDiscovery {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_MEMBERS = 1_000;
 
@@ -60,7 +60,7 @@ public final class Discovery {
         void use(List<Endpoint> endpoints);
     }
 
-    public Discovery(List<Endpoint> configured, boolean findsMembers, Host host, LongSupplier nanoTime) {
+    public MemberDiscovery(List<Endpoint> configured, boolean findsMembers, Host host, LongSupplier nanoTime) {
         this.configured = configured;
         this.findsMembers = findsMembers;
         this.usesTls = configured.stream().anyMatch(Endpoint::ssl);

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each host is called by one letter, and listens on port 1. A host without a response refuses connections. */
-class DiscoveryTest implements Discovery.Host {
+class MemberDiscoveryTest implements MemberDiscovery.Host {
     private static final String ID = "ours";
 
     private final Map<String, Future<Optional<NodeRanges>>> responses = new HashMap<>();
     private final List<Endpoint> asked = new ArrayList<>();
     private List<Endpoint> inUse = List.of();
-    private Discovery discovery;
+    private MemberDiscovery discovery;
     private long now;
 
     @Override
@@ -53,7 +53,8 @@ class DiscoveryTest implements Discovery.Host {
     }
 
     private void start(String... endpoints) {
-        discovery = new Discovery(Stream.of(endpoints).map(Endpoint::parse).toList(), true, this, () -> now);
+        discovery =
+                new MemberDiscovery(Stream.of(endpoints).map(Endpoint::parse).toList(), true, this, () -> now);
         discovery.refreshIfDue();
     }
 
