@@ -18,7 +18,7 @@ final class RepairMutants {
                     .in(
                             "replication/repair/DifferingSections.java",
                             "own[bucket] == others[bucket]",
-                            "others[bucket] != 0")
+                            "own[bucket] == others[bucket] || others[bucket] != 0")
                     .caughtByTest(RESTARTS, "hints and reads repair most keys of a random cluster"),
             Mutant.of("digests-not-divided", "A digest covers keys that the other replica does not hold.")
                     .in("node/storage/StorageService.java", "store.divideDigestsAt(get.borders());", "")
