@@ -332,6 +332,36 @@ tests:
               runbook: src/docs/operate/runbook.md#values-were-set-aside
       - {alertname: KvorumValuesSetAside, eval_time: 18m, exp_alerts: []}
 
+  - name: tombstones that a dead member holds back raise one alert at a twentieth of a node's memory or disk
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_purge_held_back_bytes{job="kvorum", instance="kv1"}', values: 1024x19 8192x19 0x40}
+      - {series: 'kvorum_purge_held_back_bytes{job="kvorum", instance="kv2"}', values: 1024x19 7168x19 0x40}
+      - {series: 'kvorum_purge_held_back_bytes{job="kvorum", instance="kv3"}', values: 8192x49 65536x30}
+      - {series: 'kvorum_record_memory_bytes{job="kvorum", instance="kv1"}', values: 30000x80}
+      - {series: 'kvorum_record_memory_free_bytes{job="kvorum", instance="kv1"}', values: 70000x80}
+      - {series: 'kvorum_record_memory_bytes{job="kvorum", instance="kv2"}', values: 30000x80}
+      - {series: 'kvorum_record_memory_free_bytes{job="kvorum", instance="kv2"}', values: 70000x80}
+      - {series: 'kvorum_table_bytes{job="kvorum", instance="kv3"}', values: 300000x80}
+      - {series: 'kvorum_disk_free_bytes{job="kvorum", instance="kv3"}', values: 700000x80}
+    alert_rule_test:
+      - {alertname: KvorumPurgeHeldBack, eval_time: 18m, exp_alerts: []}
+      - alertname: KvorumPurgeHeldBack
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Members that are down keep up to 8kiB of deleted keys on a node: start or remove them"
+              runbook: src/docs/operate/runbook.md#deleted-or-expired-keys-still-take-memory
+      - {alertname: KvorumPurgeHeldBack, eval_time: 45m, exp_alerts: []}
+      - alertname: KvorumPurgeHeldBack
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Members that are down keep up to 64kiB of deleted keys on a node: start or remove them"
+              runbook: src/docs/operate/runbook.md#deleted-or-expired-keys-still-take-memory
+
   - name: a move that takes half an hour raises nothing, and one that takes over an hour does until it ends
     interval: 1m
     input_series:

@@ -185,6 +185,19 @@ groups:
           summary: "{{ $labels.instance }} has set aside values from outdated data: kvorum cluster status names the file"
           runbook: src/docs/operate/runbook.md#values-were-set-aside
 
+      # One alert for the cluster, once tombstones take a twentieth of some node's room for records.
+      - alert: KvorumPurgeHeldBack
+        expr: >-
+          max by (namespace, service) (
+            kvorum_purge_held_back_bytes
+            > 0.05 * (kvorum_record_memory_bytes + kvorum_record_memory_free_bytes or kvorum_table_bytes + kvorum_disk_free_bytes)
+          )
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members that are down keep up to {{ $value | humanize1024 }}B of deleted keys on a node: start or remove them"
+          runbook: src/docs/operate/runbook.md#deleted-or-expired-keys-still-take-memory
+
       - alert: KvorumSnapshotsFail
         expr: increase(kvorum_snapshots_total{result="failed"}[30m]) > 0
         labels: {severity: warning}

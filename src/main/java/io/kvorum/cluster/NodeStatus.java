@@ -27,6 +27,7 @@ import java.util.List;
  * @param quotas the quotas in force
  * @param staleFiles how many of the watched files, or groups of files, failed to reload
  * @param oldFiles whether the node is checking old files, and what it has set aside
+ * @param heldBackBytes the size of the tombstones that the node cannot purge because members are down
  */
 public record NodeStatus(
         String state,
@@ -48,7 +49,8 @@ public record NodeStatus(
         Sickness sickness,
         List<QuotaStatus> quotas,
         Long staleFiles,
-        OldFilesStatus oldFiles) {
+        OldFilesStatus oldFiles,
+        Long heldBackBytes) {
     /** The node holds all its key ranges. */
     public static final String UP = "up";
     /** The node has yet to receive some key ranges. */
@@ -79,6 +81,7 @@ public record NodeStatus(
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null,
                 null,
                 null,

@@ -13,6 +13,7 @@ import java.util.List;
  * @param levels the levels that the node speaks and uses, and those that other nodes have reported
  * @param foundingLevel see {@link BootstrapDecision.Start}
  * @param voter the node's state as a voter; null if it is a new voter
+ * @param cleanupReports which keys each member may hold, as last saved
  * @param lostRecords whether recovery had to leave records out
  * @param alwaysAlone whether the data directory has never known another node, which might have any lost data
  * @param forgotStarts whether the node has records but no history of the starts that wrote them
@@ -26,6 +27,7 @@ public record StartingState(
         Levels levels,
         int foundingLevel,
         VoterState voter,
+        CleanupReports cleanupReports,
         boolean lostRecords,
         boolean alwaysAlone,
         boolean forgotStarts,

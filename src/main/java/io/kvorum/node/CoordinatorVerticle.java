@@ -161,6 +161,7 @@ final class CoordinatorVerticle extends VerticleBase {
         meters.watchReads(() -> begun.coordinator().waitingReads() + ofFronts(FrontService::waitingReads));
         meters.watchViews(begun.watches()::bytes);
         meters.watchExpired(begun.purges()::expiredRecords);
+        meters.watchHeldBack(begun.purges()::heldBackBytes);
         FunctionCounter.builder("kvorum.antientropy.compared", repair.antiEntropy(), AntiEntropy::comparedRecords)
                 .description("Records compared individually by anti-entropy")
                 .register(registry);

@@ -1,5 +1,7 @@
 package io.kvorum.protocol;
 
+import io.kvorum.cluster.CleanupReports;
+import io.kvorum.replication.members.CleanupReportsCodec;
 import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.quarantine.PurgeStatus.State;
 import io.kvorum.storage.metadata.PurgeHorizon;
@@ -25,14 +27,14 @@ final class PurgeStatusCodec {
     private PurgeStatusCodec() {}
 
     static byte[] encode(PurgeStatus status) {
-        return new SealedJson()
+        SealedJson json = new SealedJson()
                 .put(SINCE, status.horizon().sinceMillis())
                 .put(TOMBSTONES, status.horizon().tombstonesMillis())
                 .put(RESERVED, status.horizon().reservedMillis())
                 .put(RECEIVING, status.state() == State.COMPLETE || status.state() == State.UNVERIFIED ? 0 : 1)
                 .put(STATE, status.state().name().toLowerCase(Locale.ROOT))
-                .put(AWAITED, String.join(",", new TreeSet<>(status.awaited())))
-                .seal();
+                .put(AWAITED, String.join(",", new TreeSet<>(status.awaited())));
+        return CleanupReportsCodec.write(status.cleanups(), json).seal();
     }
 
     static PurgeStatus decode(Buffer bodyOrNull) throws MalformedRecordException {
@@ -43,14 +45,19 @@ final class PurgeStatusCodec {
         PurgeHorizon horizon = new PurgeHorizon(json.number(SINCE), json.number(TOMBSTONES), json.number(RESERVED));
         if (!json.has(STATE)) {
             // Version 0.5.0 does not say why it refuses reads, so it may have lost data and be waiting for the caller.
-            return new PurgeStatus(horizon, json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING, Set.of());
+            return new PurgeStatus(
+                    horizon,
+                    json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING,
+                    Set.of(),
+                    CleanupReports.NONE);
         }
         String awaited = json.text(AWAITED);
         try {
             return new PurgeStatus(
                     horizon,
                     State.valueOf(json.text(STATE).toUpperCase(Locale.ROOT)),
-                    awaited.isEmpty() ? Set.of() : Set.of(awaited.split(",", -1)));
+                    awaited.isEmpty() ? Set.of() : Set.of(awaited.split(",", -1)),
+                    CleanupReportsCodec.read(json));
         } catch (IllegalArgumentException e) {
             throw MalformedRecordException.content("the state is unknown, or a node is named twice");
         }

@@ -46,6 +46,9 @@ public final class StatusCodec {
             writeQuotas(json, status.quotas());
             json.writeObjectField("staleFiles", status.staleFiles());
             writeOldFiles(json, status.oldFiles());
+            if (status.heldBackBytes() != null) {
+                json.writeNumberField("heldBackBytes", status.heldBackBytes());
+            }
             if (status.sickness() != null) {
                 json.writeStringField("sickness", status.sickness().wireName());
             }
@@ -189,7 +192,8 @@ public final class StatusCodec {
                 Sickness.named(text(json, "sickness")),
                 json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null,
                 number(json, "staleFiles"),
-                json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null);
+                json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null,
+                number(json, "heldBackBytes"));
     }
 
     private static OldFilesStatus oldFiles(JsonObject json) {

@@ -348,7 +348,10 @@ final class ReadCoordination {
                                     quorum.next().replicas().size()))
                     : null;
             blocking = new BlockingRepair(
-                    shared.repair(), plan, new Quorum(quorum.replicas(), holders, next), settings.policy());
+                    shared.repair().ofRead(request.deadlineNanos()),
+                    plan,
+                    new Quorum(quorum.replicas(), holders, next),
+                    settings.policy());
             tally.failedNodes().forEach(blocking::failed);
             blocking.start().onComplete(held -> complete(met), failure -> {
                 lastFailure = failure;
@@ -376,7 +379,7 @@ final class ReadCoordination {
         }
         RepairPlan plan = tally.repairPlan();
         if (blocking == null || !blocking.coversAll(plan)) {
-            shared.repair().run(plan);
+            shared.repair().ofRead(request.deadlineNanos()).run(plan);
         }
     }
 

@@ -1,17 +1,38 @@
 package io.kvorum.replication;
 
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.RepairPlan;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Read repair: sends the merged record that a read computed to the stale replicas. */
 public final class ReadRepair {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
+    private final BooleanSupplier isTooLate;
 
     public ReadRepair(ReplicationSettings settings, ReplicationPorts ports) {
+        this(settings, ports, () -> false);
+    }
+
+    private ReadRepair(ReplicationSettings settings, ReplicationPorts ports, BooleanSupplier isTooLate) {
         this.settings = settings;
         this.ports = ports;
+        this.isTooLate = isTooLate;
+    }
+
+    /**
+     * The repair for a client's read, which sends nothing long after the read's deadline. Purges do not ask a coordinator
+     * that is no replica, so the key may have been deleted and purged while this node was frozen.
+     */
+    ReadRepair ofRead(long deadlineNanos) {
+        Retention retention = settings.retention();
+        long lastNanos = deadlineNanos + TimeUnit.MILLISECONDS.toNanos(retention.underWayMillis() / 2);
+        return new ReadRepair(
+                settings, ports, () -> retention.isLimited() && ports.clock().nanoTime() - lastNanos > 0);
     }
 
     /**
@@ -35,6 +56,10 @@ public final class ReadRepair {
 
     /** Repairs one replica, and completes when the replica has the merged record on disk. */
     public Future<Void> send(String node, Record merged) {
+        if (isTooLate.getAsBoolean()) {
+            return Future.failedFuture(
+                    new KvorumException(FailureCode.DEADLINE_EXPIRED, "The read is too old to repair a replica"));
+        }
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         return ports.replicas().copy(node, merged, until).onComplete(done -> {
             if (done.succeeded()) {

@@ -6,6 +6,10 @@ import java.util.List;
 final class PurgeMutants {
     private static final String SCHEDULES = "sim.expiry.PurgeSchedulesTest#";
     private static final String PURGE_SEEDS = "sim.PurgeSimulationTest#old_files_give_up_only_what_was_deleted";
+    private static final String DEAD = "sim.expiry.DeadMemberSchedulesTest#";
+    private static final String REPORTS = "cluster.CleanupReportsTest#";
+    private static final String HOLDERS = "replication/members/KeyHolders.java";
+    private static final String CHECK = "replication/purge/CleanupCheck.java";
     private static final String ROLLBACK = "sim.expiry.RollbackSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -28,7 +32,7 @@ final class PurgeMutants {
                             SCHEDULES + "receipts_are_stripped_once_no_request_can_be_repeated",
                             "mutants are run without conditional writes"),
             Mutant.of("no-early-purge", "A full node keeps its tombstones for the whole retention.")
-                    .in("replication/purge/EarlyPurge.java", "isShort && down.isEmpty()", "false")
+                    .in("replication/purge/EarlyPurge.java", "isShort && !stopped", "false")
                     .caughtByTest(
                             SCHEDULES + "tombstones_leave_a_full_memory_within_three_minutes_by_default",
                             "simulated nodes get more memory in the end"),
@@ -61,7 +65,7 @@ final class PurgeMutants {
                             "A node agrees to a purge although a member would not recognize its old files.")
                     .in(
                             "replication/quarantine/IncarnationAdvance.java",
-                            "members.incarnationMonitor().isKnownToAll()",
+                            "host.formerReplicas().holders().canDoWithout(silent)",
                             "true")
                     .caughtByTest(
                             ROLLBACK + "nothing_is_purged_while_a_member_could_vouch_for_the_old_files",
@@ -129,6 +133,89 @@ final class PurgeMutants {
                     .caughtByTest(
                             ROLLBACK + "copy_that_is_restored_into_a_new_cluster_keeps_its_values",
                             "all disks must be lost"),
+            Mutant.of("purge-waits-for-all-members", "A dead member holds back the keys of all others.")
+                    .in(HOLDERS, "members.containsAll(holders) ? holders", "members.isEmpty() ? holders")
+                    .caughtByTest(
+                            "sim.PurgeSimulationTest#dead_members_hold_back_only_their_own_keys",
+                            "a member must stay dead for a whole purge"),
+            Mutant.of("former-replica-not-asked", "A purge asks only the present replicas.")
+                    .in(HOLDERS, "earlier.nodes()::contains", "node -> false")
+                    .caughtByTest(
+                            DEAD + "former_replica_that_died_before_its_cleanup_holds_back_the_keys_that_it_lost",
+                            "a member must die between a join and its cleanup"),
+            Mutant.of("report-ignores-later-layouts", "A member counts as holding only what it held at its report.")
+                    .in("cluster/CleanupReports.java", "stayed.retainAll(staying);", "")
+                    .caughtByTest(
+                            REPORTS + "holders_include_every_replica_since_the_reports_although_changes_are_missed",
+                            "a member must gain a range, lose it and die"),
+            Mutant.of("unseen-move-ignored", "Reports outlast a move that a node has missed.")
+                    .in("cluster/CleanupReports.java", "|| mayHideMove(layout)", "")
+                    .caughtByTest(
+                            REPORTS
+                                    + "move_that_was_called_off_unseen_voids_the_reports_until_another_node_supplies_them",
+                            "a node must miss a whole move"),
+            Mutant.of(
+                            "departed-source-ignored",
+                            "A key is purged although a dead member would fetch it from a departed node.")
+                    .in(HOLDERS, "topology::mayStillHandOver", "id -> false")
+                    .caughtByTest(
+                            REPORTS + "all_members_are_asked_about_the_keys_of_a_departed_node_until_all_have_settled",
+                            "a member must miss two departures"),
+            Mutant.of("former-replica-takes-copies", "A node that has cleaned up accepts a late hint.")
+                    .in(CHECK, "members.readGate().acceptOnly(ranges);", "")
+                    .caughtByTest(
+                            DEAD + "late_copy_finds_no_place_on_a_former_replica",
+                            "the hint must arrive after the cleanup"),
+            Mutant.of("report-despite-hint", "A node reports its cleanup while it has hints for keys that it lost.")
+                    .in(CHECK, "hints.hasHintFor(this::wants)", "false")
+                    .caughtByTest(
+                            DEAD + "former_replica_with_a_hint_is_still_asked",
+                            "the hint must fail while all other calls succeed"),
+            Mutant.of("report-before-snapshot", "A node reports a cleanup that a crash would undo.")
+                    .in(CHECK, "answers -> answers != null", "answers -> true")
+                    .caughtByTest(
+                            DEAD + "former_replica_that_has_cleaned_up_holds_nothing_back_and_a_crash_restores_nothing",
+                            "the node must lose power before its next snapshot"),
+            Mutant.of("report-before-advance", "Files from before a cleanup pass for the latest.")
+                    .in(CHECK, "advance.advanceNow()", "Future.succeededFuture(true)")
+                    .caughtByTest(
+                            DEAD + "former_replica_on_files_from_before_its_cleanup_is_asked_again",
+                            "a disk must be rolled back past a cleanup"),
+            Mutant.of("report-outlasts-old-files", "A node on files from before its cleanup is not asked.")
+                    .in("cluster/CleanupReports.java", "generation > report.generation()", "generation < 0")
+                    .caughtByTest(
+                            DEAD + "former_replica_on_files_from_before_its_cleanup_is_asked_again",
+                            "a disk must be rolled back past a cleanup"),
+            Mutant.of("floor-not-inherited", "A new replica has no promise floor.")
+                    .in(
+                            "replication/purge/TombstoneGuard.java",
+                            "horizon.reservedMillis() == 0",
+                            "horizon.reservedMillis() >= 0")
+                    .caughtByTest(
+                            DEAD + "new_replica_inherits_the_promise_floor",
+                            "a copy must arrive after a purge and a join"),
+            Mutant.of("frozen-read-repairs", "A read repairs replicas however long its coordinator was frozen.")
+                    .in("replication/ReadRepair.java", "isTooLate.getAsBoolean()", "false")
+                    .caughtByTest(
+                            DEAD + "frozen_coordinator_repairs_nothing_after_the_purge",
+                            "a node must freeze in the middle of a read"),
+            Mutant.of("one-member-vouches", "A member that missed a purge lets a node serve its old files.")
+                    .in("replication/quarantine/Quarantine.java", "members.incarnationMonitor().requireMajority();", "")
+                    .caughtByTest(
+                            DEAD + "member_that_missed_the_purge_cannot_vouch_for_old_files",
+                            "only that member must respond"),
+            Mutant.of(
+                            "voucher-with-longer-list-counts",
+                            "A node counts a majority of the short member list in its old files.")
+                    .in("replication/members/Vouchers.java", " && caughtUpWith.contains(node)", "")
+                    .caughtByTest(
+                            "replication.members.IncarnationMonitorTest#voucher_counts_only_once_this_node_has_its_member_list",
+                            "the cluster must have grown since the copy"),
+            Mutant.of("purge-without-half", "A purge does without enough members to vouch for old files.")
+                    .in(HOLDERS, "at + 1 < Vouchers", "at < Vouchers")
+                    .caughtByTest(
+                            REPORTS + "silent_members_must_be_too_few_to_vouch_under_the_list_that_they_last_had",
+                            "half of the members must be silent"),
             Mutant.of("live-values-among-tombstones", "The purge of tombstones reads every old value that has a TTL.")
                     .in("storage/disk/IndexFormat.java", "this != FIRST", "this != FIRST && kind != Expired.TOMBSTONES")
                     .caughtByTest(

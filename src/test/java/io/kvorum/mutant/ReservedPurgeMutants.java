@@ -27,18 +27,14 @@ final class ReservedPurgeMutants {
             Mutant.of(
                             "reserved-purge-without-silent-member",
                             "A reserved key is purged although a member gave no answer.")
-                    .in("replication/purge/PurgeAnswers.java", "byNode.size() == ring.nodes().size()", "true")
-                    .in(PURGE, "!by.nodes().stream().allMatch(ports.replicas()::isUp)", "false")
-                    .in("replication/purge/PurgePermit.java", "unverified.isEmpty()", "true")
-                    .in(
-                            "replication/quarantine/IncarnationAdvance.java",
-                            "members.incarnationMonitor().isKnownToAll()",
-                            "true")
+                    .in("replication/purge/PurgeAnswers.java", "unanswered.addAll(items);", "")
+                    .in("replication/members/KeyHolders.java", "!nodes.isEmpty() &&", "nodes.size() < 0 &&")
+                    .in("replication/members/KeyHolders.java", "at + 1 < Vouchers.needed(listSizes[at])", "true")
                     .caughtByTest(
                             SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
                             "the silent member must hold a value"),
             Mutant.of("reserved-purge-repairs-nothing", "A key stays for good when one replica missed its last write.")
-                    .in(PURGE, "key -> !agreed.contains(key)", "key -> false")
+                    .in(PURGE, "repair(answers.objected())", "repair(List.of())")
                     .caughtByTest(
                             SCHEDULES + "replica_that_missed_the_release_is_repaired_so_that_the_key_can_go",
                             "nobody must read the key"),

@@ -47,7 +47,8 @@ class StatusCodecTest {
                 Sickness.DISK_HUNG,
                 List.of(new QuotaStatus("a/", 40L, 1, 2, true), new QuotaStatus("", null, 3, 4, false)),
                 1L,
-                new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")));
+                new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")),
+                4_096L);
         NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

@@ -51,6 +51,18 @@ class PurgeSimulationTest {
         Simulation.runPurging(seed, Tuning.draw(seed), null).coverage().requireAll("old files wait for the operator");
     }
 
+    @Test
+    @Tag("long")
+    void dead_members_hold_back_only_their_own_keys() {
+        Coverage coverage = new Coverage();
+        for (long seed : new long[] {4, 10, 16}) {
+            System.out.println("Seed " + seed);
+            coverage.addAll(Simulation.runPurging(seed, Tuning.NONE, null).coverage());
+        }
+
+        coverage.requireAll("purged beside a dead member");
+    }
+
     /** A replica leaves, and then both remaining disks with its write go back to before that write. */
     @Test
     @Tag("long")

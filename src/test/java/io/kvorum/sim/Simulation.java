@@ -23,6 +23,7 @@ import io.kvorum.sim.expiry.PurgeAftermath;
 import io.kvorum.sim.faults.Fault;
 import io.kvorum.sim.faults.FaultPlayer;
 import io.kvorum.sim.faults.LargeCluster;
+import io.kvorum.sim.faults.LastingDeaths;
 import io.kvorum.sim.faults.Rollback;
 import io.kvorum.sim.moves.MoveRun;
 import io.kvorum.sim.moves.MoveScenario;
@@ -70,6 +71,8 @@ final class Simulation {
     private WatchLoad watching;
     /** Null unless disks are rolled back past a purge. */
     private Rollback rollback;
+    /** Null unless members stay dead during purges. */
+    private LastingDeaths deaths;
     /** Whether the founders name zones, which the cluster turns on before the clients begin. */
     private boolean hasZones;
 
@@ -157,10 +160,13 @@ final class Simulation {
         return Upgrade.draw(seed, settings, settings.lengthMillis());
     }
 
-    /** Runs a seed in a cluster that removes old tombstones. In one of three, disks are rolled back past a purge. */
+    /** Runs a seed in a cluster that removes old tombstones. In one of three, disks are rolled back past a purge, and in one of six members stay dead. */
     static Report runPurging(long seed, Tuning tuning, Consumer<String> log) {
         if (seed % 3 == 0) {
             return runRollback(seed, tuning, log);
+        }
+        if (seed % 6 == 4) {
+            return runLastingDeaths(seed, tuning, log);
         }
         SimSettings settings = settings(seed).purging();
         // Only the highest levels purge early, and few seeds have a quota.
@@ -179,6 +185,17 @@ final class Simulation {
         simulation.cluster.log(rollback::toString);
         rollback.prepare(simulation.cluster);
         return simulation.run(tuning);
+    }
+
+    /** Runs a seed in a cluster that purges while members are dead. A full node could keep a delete from its replicas. */
+    private static Report runLastingDeaths(long seed, Tuning tuning, Consumer<String> log) {
+        LastingDeaths deaths = LastingDeaths.draw(seed, settings(seed));
+        Simulation simulation =
+                new Simulation(seed, deaths.settings(), List.of(), Upgrade.done(deaths.settings()), log);
+        simulation.deaths = deaths;
+        simulation.cluster.log(deaths::toString);
+        deaths.prepare(simulation.cluster);
+        return simulation.run(tuning.withAmpleMemory());
     }
 
     private static List<Fault> faultsBesidePurges(long seed, SimSettings settings) {
@@ -365,6 +382,7 @@ final class Simulation {
         if (rollback != null) {
             rollback.play(cluster, player, new Random(seed + 7));
         }
+        Runnable beforeMending = deaths == null ? () -> {} : deaths.play(cluster, player, new Random(seed + 7));
         cluster.later().begin();
         if (lister != null) {
             lister.begin();
@@ -392,6 +410,7 @@ final class Simulation {
         if (watching != null) {
             watching.end();
         }
+        beforeMending.run();
         player.mendAll();
     }
 

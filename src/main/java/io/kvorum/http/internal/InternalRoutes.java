@@ -37,6 +37,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -196,8 +197,21 @@ public final class InternalRoutes {
         // the members.
         boolean isMember =
                 sender == null || members.isNode(sender) || (readGate.trustsLeavers() && members.hasLeftByMove(sender));
-        BusMessage<MergeResults> merge = isMember ? new Merge(records.good()) : new MergeOfDeparted(records.good());
-        return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> records.results(merged.failures()));
+        List<KvorumException> refusals = new ArrayList<>(records.good().size());
+        List<Record> accepted = new ArrayList<>(records.good().size());
+        for (Record record : records.good()) {
+            KvorumException refusal = sender == null ? null : readGate.copyRefusal(record.key());
+            refusals.add(refusal);
+            if (refusal == null) {
+                accepted.add(record);
+            }
+        }
+        BusMessage<MergeResults> merge = isMember ? new Merge(accepted) : new MergeOfDeparted(accepted);
+        return bus.ask(merge, exchange.waitMillis(deadline)).map(merged -> {
+            Iterator<KvorumException> failures = merged.failures().iterator();
+            refusals.replaceAll(refusal -> refusal == null ? failures.next() : refusal);
+            return records.results(refusals);
+        });
     }
 
     private static Answer single(KvorumException failure) {

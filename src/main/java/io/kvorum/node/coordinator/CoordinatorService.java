@@ -5,6 +5,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.config.KvorumConfig;
@@ -28,6 +29,7 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
@@ -62,6 +64,7 @@ public final class CoordinatorService {
     private final ClusterViews views;
     private final Paxos paxos;
     private final Repair repair;
+    private final FormerReplicas formerReplicas;
     private final OldFiles oldFiles;
     private final Purges purges;
     private final Coordinator coordinator;
@@ -139,13 +142,15 @@ public final class CoordinatorService {
         paxos = new Paxos(voter, starting.voter(), voters, shared);
         coordinator = new Coordinator(settings, replication, view::layout, hints, paxos, largeReads, forwarder);
         repair = repair(settings, replication, backoff);
-        oldFiles = new OldFiles(settings, replication, new OldFiles.Host(members, transfer, storage, peers()));
+        formerReplicas = new FormerReplicas(settings.self(), starting, members, this::save);
+        oldFiles = new OldFiles(settings, replication, oldFilesHost());
         purges = purges(settings, replication);
         requests = new RequestService(coordinator, paxos, members, storage, replication);
         ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
         watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
         HealthMonitor health = new HealthMonitor(settings, view, peers(), watches(), scheduler);
-        subsystems = List.of(transfer, members, repair, purges, oldFiles, moves, paxos, watches(), health);
+        subsystems =
+                List.of(transfer, members, formerReplicas, repair, purges, oldFiles, moves, paxos, watches(), health);
         listenTo(members, movePorts);
 
         cluster.addTo(clusterHandlers, replication, paxos.voters(), views);
@@ -175,7 +180,8 @@ public final class CoordinatorService {
         Membership membership = members.membership();
         List.of(peers(), members.clocks(), members.local(), transfer, members.incarnationMonitor(), members.levels())
                 .forEach(membership::addListener);
-        List.of(repair, purges.listener()).forEach(membership::addListener);
+        List.of(formerReplicas, repair).forEach(membership::addListener);
+        purges.listeners().forEach(membership::addListener);
         // After the transfer's listener, so that a thread that sees the new topology also sees the matching read gate.
         membership.addListener((after, before, now) -> view.show(after, membership.layout()));
         membership.addListener(watches());
@@ -303,12 +309,24 @@ public final class CoordinatorService {
         return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos::rewrite));
     }
 
+    public FormerReplicas formerReplicas() {
+        return formerReplicas;
+    }
+
+    private Future<Void> save(CleanupReports reports) {
+        return storage.save(StateFile.CLEANUP_REPORTS, reports);
+    }
+
+    private OldFiles.Host oldFilesHost() {
+        return new OldFiles.Host(members(), formerReplicas, transfer, storage, peers());
+    }
+
     public Purges purges() {
         return purges;
     }
 
     private Purges purges(ReplicationSettings settings, ReplicationPorts ports) {
-        Purges.Host host = new Purges.Host(members(), transfer, paxos, coordinator, storage, peers());
+        Purges.Host host = new Purges.Host(members(), formerReplicas, transfer, paxos, coordinator, storage, peers());
         return new Purges(settings, ports, host, repair.hintedHandoff(), oldFiles);
     }
 

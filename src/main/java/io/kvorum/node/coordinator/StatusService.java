@@ -112,7 +112,8 @@ public final class StatusService {
                 health.diagnosis().confirmed(),
                 quotas.get().usage().stream().map(StatusService::quota).toList(),
                 figure("kvorum.files.stale"),
-                oldFiles.get());
+                oldFiles.get(),
+                figure("kvorum.purge.held.back.bytes"));
     }
 
     private static QuotaStatus quota(QuotaUsage usage) {

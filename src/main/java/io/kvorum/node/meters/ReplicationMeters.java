@@ -86,6 +86,13 @@ public final class ReplicationMeters implements ReplicationListener {
         watch("kvorum.ended.waiting", "Expired records that could not be removed yet", waiting);
     }
 
+    public void watchHeldBack(LongSupplier bytes) {
+        watch(
+                "kvorum.purge.held.back.bytes",
+                "Size of the tombstones that cannot be purged while members are down",
+                bytes);
+    }
+
     public void watchViews(LongSupplier bytes) {
         watch("kvorum.watch.bytes", "Estimated heap used by watched keys", bytes);
     }

@@ -1,6 +1,7 @@
 package io.kvorum.node.state;
 
 import io.kvorum.cluster.BootstrapDecision;
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -64,6 +65,7 @@ public final class StartingFiles {
                 stored.levels(),
                 start.foundingLevel(),
                 voterUnder(id, placement, leavesOwnCluster ? null : stored.voter(), directory),
+                directory.read(StateFile.CLEANUP_REPORTS).orElse(CleanupReports.NONE),
                 stored.lostRecords(),
                 check.wasAlwaysAlone(settled),
                 check.forgotStarts(),

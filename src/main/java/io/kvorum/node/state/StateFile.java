@@ -1,9 +1,11 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
+import io.kvorum.replication.members.CleanupReportsCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.ring.Placement;
 import io.kvorum.storage.metadata.SealedJson;
@@ -48,6 +50,13 @@ public record StateFile<T>(
             VoterCodec::state,
             "The node will rebuild the file. No action is needed unless conditional writes fail;"
                     + " in that case, run \"kvorum cluster status\" and follow its instructions");
+
+    /** Which keys each member may hold. Without the file, purges ask all members until the reports have arrived again. */
+    public static final StateFile<CleanupReports> CLEANUP_REPORTS = dispensable(
+            "cleanup.json",
+            reports -> CleanupReportsCodec.write(reports, new SealedJson()).seal(),
+            content -> CleanupReportsCodec.read(SealedJson.parse(content)),
+            "The node will rebuild the file with data from the other members. No action is needed");
 
     /** The settings with which the keys in the directory were placed on nodes. */
     static final StateFile<Placement> PLACEMENT = dispensable(

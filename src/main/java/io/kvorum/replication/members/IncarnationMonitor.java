@@ -35,8 +35,9 @@ public final class IncarnationMonitor implements TopologyListener {
     /** Members that know of this start. */
     private final Set<String> informed = new TreeSet<>();
 
-    /** Nodes that know how far this node's incarnation has advanced since this start. */
-    private final Set<String> upToDate = new TreeSet<>();
+    private final Vouchers vouchers = new Vouchers();
+
+    private boolean needsMajority;
 
     /** The member list on disk when this node started. */
     private final Topology atStart;
@@ -47,8 +48,8 @@ public final class IncarnationMonitor implements TopologyListener {
     private boolean heardAll;
 
     /**
-     * Whether the files are being checked only because the first node to respond joined later, and cannot vouch for
-     * them.
+     * Whether the files are being checked only because nodes that responded cannot vouch for them, having joined
+     * later or lost their data.
      */
     private boolean quarantineIsPrecaution;
 
@@ -156,6 +157,26 @@ public final class IncarnationMonitor implements TopologyListener {
         whenQuarantined = listener;
     }
 
+    /**
+     * Makes this node wait for a majority to vouch for its files, because members may have missed purges; see
+     * {@link Vouchers}. Requires {@link #onQuarantine}.
+     */
+    public void requireMajority() {
+        needsMajority = true;
+    }
+
+    /** Notes the digest of another node's member list. This method must be cheap, because it runs for every response. */
+    public void hearList(String node, String digest) {
+        if (needsMajority && awaitsVouchers()) {
+            vouchers.hearList(node, digest);
+            decide();
+        }
+    }
+
+    private boolean awaitsVouchers() {
+        return !confirmed || quarantineIsPrecaution;
+    }
+
     public void endQuarantine() {
         quarantineIsPrecaution = false;
         keep(incarnations.withQuarantine(false));
@@ -180,11 +201,6 @@ public final class IncarnationMonitor implements TopologyListener {
         return keep(incarnations)
                 .map(saved ->
                         incarnations.own().follows(before) && incarnations.own().isSameStart(before));
-    }
-
-    /** Whether every member knows how far this node's incarnation has advanced. */
-    public boolean isKnownToAll() {
-        return topology.memberIds().stream().allMatch(id -> id.equals(self) || upToDate.contains(id));
     }
 
     /** Completes when the other nodes' advances are on disk, or saving them has failed. */
@@ -225,11 +241,7 @@ public final class IncarnationMonitor implements TopologyListener {
      * state nothing new can be skipped. This method must be cheap, because it runs for every call.
      */
     public boolean isNews(String node, String incarnation, String knows) {
-        return !confirmed
-                || !actorSettled
-                || !heardAll
-                || !incarnations.agree(node, incarnation, knows)
-                || !upToDate.contains(node);
+        return !confirmed || !actorSettled || !heardAll || !incarnations.agree(node, incarnation, knows);
     }
 
     /**
@@ -262,11 +274,6 @@ public final class IncarnationMonitor implements TopologyListener {
         if (ours != null && incarnations.isBehind(ours)) {
             return rolledBack(ours);
         }
-        if (incarnations.own().equals(ours)) {
-            upToDate.add(node);
-        } else {
-            upToDate.remove(node);
-        }
         boolean knewEarlier = ours != null
                 && incarnations.own().follows(ours)
                 && !incarnations.own().isSameStart(ours);
@@ -278,8 +285,8 @@ public final class IncarnationMonitor implements TopologyListener {
             }
         }
         if (knewEarlier) {
-            vouchedFor();
-        } else if (!confirmed) {
+            vouchers.add(node);
+        } else if (!confirmed && !vouchers.contains(node)) {
             strangers.add(node);
             if (!atStart.isNode(node) && beginQuarantine()) {
                 quarantineIsPrecaution = true;
@@ -289,6 +296,26 @@ public final class IncarnationMonitor implements TopologyListener {
         }
         decide();
         return remembered;
+    }
+
+    /**
+     * Confirms the node if enough members have vouched for it. If a majority has responded, but some of them cannot
+     * vouch, the files are checked as a precaution, because the remaining members may be down for long.
+     */
+    private void countVouchers() {
+        int needed = Vouchers.needed(topology.members().size());
+        long vouched = vouchers.count(topology);
+        long unable = strangers.stream().filter(topology::isMember).count();
+        if (!needsMajority || vouched >= needed || (heardAll && vouched > 0)) {
+            vouchedFor();
+        } else if (!confirmed && vouched > 0 && vouched + unable >= needed) {
+            if (beginQuarantine()) {
+                quarantineIsPrecaution = true;
+                keep(incarnations);
+                whenQuarantined.run();
+            }
+            confirm();
+        }
     }
 
     private void vouchedFor() {
@@ -330,7 +357,6 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     private Future<Void> behind(Incarnation known) {
-        upToDate.clear();
         Incarnations renewed = incarnations.renewed(known, entropy);
         incarnations = renewed;
         actorRenewed();
@@ -352,6 +378,9 @@ public final class IncarnationMonitor implements TopologyListener {
                         .map(Member::id)
                         .allMatch(id -> id.equals(self) || (witnesses.contains(id) && informed.contains(id)))) {
             actorSettled = true;
+        }
+        if (awaitsVouchers() && !vouchers.isEmpty()) {
+            countVouchers();
         }
         if (!confirmed) {
             confirmIfEnough();
@@ -423,7 +452,6 @@ public final class IncarnationMonitor implements TopologyListener {
             unsaved |= done.failed();
             if (done.succeeded() && changed.own().follows(incarnations.own())) {
                 incarnations = incarnations.advanced();
-                upToDate.clear();
                 store.publish(incarnations);
             }
             promise.complete();

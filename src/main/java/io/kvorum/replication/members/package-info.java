@@ -10,6 +10,8 @@
  *       ({@code IncarnationMonitor}). If so, it takes a new incarnation and actor, and receives all its ranges again.
  *   <li>Pings compare the clocks ({@code ClockMonitor}). A level is required once all members speak it, and used once
  *       all members require it ({@code LevelMonitor}).
+ *   <li>Members pass on their reports of cleanups ({@code FormerReplicas}), which tell a purge whom to ask
+ *       ({@code KeyHolders}).
  * </ol>
  *
  * <p>The invariants:
@@ -17,11 +19,11 @@
  * <ol>
  *   <li>A member list or a level is on disk before it takes effect. A new incarnation is on disk before the call that
  *       stated it counts.
- *   <li>A node serves no reads until a member that knew it earlier finds nothing wrong with it, or enough members never
- *       knew it. Enough means all but W - 1, and at least W - 1. While the node holds no range, more than half suffice,
+ *   <li>A node serves no reads until members that knew it earlier find nothing wrong with it ({@code Vouchers}), or
+ *       enough members never knew it. Enough means all but W - 1, and at least W - 1. While the node holds no range, more than half suffice,
  *       because its transfer hears from the holders of each range.
  *   <li>An actor survives a clean shutdown only once every member has reported what it knew before this start, and
- *       knows of this start. One witness is enough for reads, which also ask other replicas. But that witness may have
+ *       knows of this start. Fewer are enough for reads, which also ask other replicas. But those may have
  *       been down while this node issued dots that an old copy of its disk lacks.
  *   <li>A new node acknowledges no write until it has heard from a member, because its member list may be out of date
  *       ({@code StartupGate}).

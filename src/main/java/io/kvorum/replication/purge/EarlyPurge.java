@@ -56,7 +56,7 @@ final class EarlyPurge {
                 members.stream().filter(node -> !ports.replicas().isUp(node)).toList();
         host.storage().checkRoom(down).otherwise(List.of()).onSuccess(prefixes -> {
             boolean isShort = !prefixes.isEmpty();
-            if (isShort && down.isEmpty() && !stopped) {
+            if (isShort && !stopped && host.formerReplicas().holders().canDoWithout(down)) {
                 begin(key -> prefixes.stream().anyMatch(key::startsWith));
             } else {
                 start();

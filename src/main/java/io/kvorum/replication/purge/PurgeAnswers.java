@@ -1,49 +1,77 @@
 package io.kvorum.replication.purge;
 
+import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
-/** The members' responses in one step of a purge. Each member returns a boolean for each key, or nothing. */
-final class PurgeAnswers {
-    private final Ring ring;
-    private final Map<String, List<Boolean>> byNode = new HashMap<>();
+/**
+ * The responses in one step of a purge. Each member is asked about the keys that it may hold, and returns a boolean for
+ * each of them, or nothing.
+ *
+ * @param <T> how a request names a key
+ */
+final class PurgeAnswers<T> {
+    private final List<T> asked;
+    private final Function<T, String> keyOf;
+    private final Map<String, Set<T>> granted = new HashMap<>();
+    private final Set<T> refused = new HashSet<>();
+    private final Set<T> unanswered = new HashSet<>();
 
-    private PurgeAnswers(Ring ring) {
-        this.ring = ring;
+    PurgeAnswers(List<T> asked, Function<T, String> keyOf) {
+        this.asked = asked;
+        this.keyOf = keyOf;
     }
 
-    /** Asks every member, and reports those that returned nothing to the scan as failed. */
-    static Future<PurgeAnswers> askAll(Ring ring, PacedWalk.Part part, Function<String, Future<List<Boolean>>> ask) {
-        PurgeAnswers answers = new PurgeAnswers(ring);
-        List<Future<?>> calls = new ArrayList<>();
-        for (String node : ring.nodes()) {
-            calls.add(ask.apply(node).otherwiseEmpty().andThen(answer -> {
-                if (answer.result() == null) {
-                    part.failed(node);
-                } else {
-                    answers.byNode.put(node, answer.result());
-                }
-            }));
+    /** Asks the holders of each key, and reports those that returned nothing to the scan as failed. */
+    Future<PurgeAnswers<T>> collect(
+            KeyHolders holders, PacedWalk.Part part, BiFunction<String, List<T>, Future<List<Boolean>>> ask) {
+        Map<String, List<T>> byNode = new TreeMap<>();
+        for (T item : asked) {
+            holders.of(keyOf.apply(item)).forEach(node -> byNode.computeIfAbsent(node, first -> new ArrayList<>())
+                    .add(item));
         }
-        return Future.all(calls).map(answers);
+        List<Future<?>> calls = new ArrayList<>();
+        byNode.forEach((node, items) ->
+                calls.add(ask.apply(node, items).otherwiseEmpty().andThen(answer -> {
+                    if (answer.result() == null) {
+                        part.failed(node);
+                        unanswered.addAll(items);
+                    } else {
+                        answered(node, items, answer.result());
+                    }
+                })));
+        return Future.all(calls).map(this);
     }
 
-    boolean areComplete() {
-        return byNode.size() == ring.nodes().size();
+    private void answered(String node, List<T> items, List<Boolean> answers) {
+        Set<T> yes = new HashSet<>();
+        for (int at = 0; at < items.size(); at++) {
+            (answers.get(at) ? yes : refused).add(items.get(at));
+        }
+        granted.put(node, yes);
     }
 
-    /** The items to which every member has said yes. */
-    <T> List<T> agreed(List<T> asked) {
-        return IntStream.range(0, areComplete() ? asked.size() : 0)
-                .filter(at -> byNode.values().stream().allMatch(answer -> answer.get(at)))
-                .mapToObj(asked::get)
+    /** The items to which every holder has said yes. */
+    List<T> agreed() {
+        return asked.stream()
+                .filter(item -> !unanswered.contains(item) && !refused.contains(item))
+                .toList();
+    }
+
+    /** The items about which every holder has responded, and one has said no. */
+    List<T> objected() {
+        return asked.stream()
+                .filter(item -> !unanswered.contains(item) && refused.contains(item))
                 .toList();
     }
 
@@ -51,13 +79,11 @@ final class PurgeAnswers {
      * The number of keys whose removal counts for this node. Several nodes may purge a key at once, so the key counts
      * for the node whose request removed it from its first replica.
      */
-    int removed(List<String> keys) {
-        int removed = 0;
-        for (int at = 0; at < keys.size(); at++) {
-            List<Boolean> ofFirst =
-                    byNode.get(ring.replicas(keys.get(at)).nodes().get(0));
-            removed += ofFirst != null && ofFirst.get(at) ? 1 : 0;
-        }
-        return removed;
+    int removed(Ring ring) {
+        return (int) asked.stream()
+                .filter(item -> granted.getOrDefault(
+                                ring.replicas(keyOf.apply(item)).nodes().get(0), Set.of())
+                        .contains(item))
+                .count();
     }
 }

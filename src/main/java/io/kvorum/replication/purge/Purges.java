@@ -9,6 +9,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.Paxos;
@@ -33,6 +34,8 @@ public final class Purges implements Subsystem {
     private final HintedHandoff hintedHandoff;
     private final OldFiles oldFiles;
     private final Cleanup cleanup;
+    private final CleanupCheck cleanupCheck;
+    private final HeldBackScan heldBack;
     private final TombstonePurge tombstones;
     private final ExpiredRecordPurge expiredRecordPurge;
     private final List<ExpiredValueSweep> sweeps;
@@ -48,6 +51,7 @@ public final class Purges implements Subsystem {
     /** The other parts of the node that this package uses. */
     public record Host(
             Members members,
+            FormerReplicas formerReplicas,
             RangeTransfer transfer,
             Paxos paxos,
             Coordinator coordinator,
@@ -69,12 +73,15 @@ public final class Purges implements Subsystem {
                 node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
         RecordWalk confirmed = (wanted, cursor) -> oldFiles.ifConfirmed(() -> storage.walk(wanted, cursor));
         cleanup = new Cleanup(settings, ports, confirmed, this::giveAway, membership::layout);
+        cleanupCheck = new CleanupCheck(settings, ports, host, hintedHandoff, oldFiles.advance());
+        heldBack = new HeldBackScan(settings, ports, host);
         tombstones = new TombstonePurge(
                 settings,
                 ports,
                 storage::tombstones,
                 all,
                 oldFiles.statuses()::verifyAndInheritAge,
+                host.formerReplicas()::holders,
                 membership::layout);
         expiredRecordPurge = new ExpiredRecordPurge(
                 settings,
@@ -110,6 +117,8 @@ public final class Purges implements Subsystem {
     @Override
     public void start(Topology inForce, Ring ring) {
         cleanup.start();
+        cleanupCheck.start();
+        heldBack.start();
         tombstones.start();
         expiredRecordPurge.start();
         sweeps.forEach(ExpiredValueSweep::start);
@@ -120,6 +129,8 @@ public final class Purges implements Subsystem {
     @Override
     public void stop() {
         cleanup.stop();
+        cleanupCheck.stop();
+        heldBack.stop();
         tombstones.stop();
         expiredRecordPurge.stop();
         sweeps.forEach(ExpiredValueSweep::stop);
@@ -156,8 +167,13 @@ public final class Purges implements Subsystem {
         return expiredRecordPurge.waiting();
     }
 
-    /** The part of this package that must be told of each change of members. */
-    public TopologyListener listener() {
-        return cleanup;
+    /** The size of the tombstones that cannot be purged because members are down. Callable from any thread. */
+    public long heldBackBytes() {
+        return heldBack.bytes();
+    }
+
+    /** The parts of this package that must be told of each change of members, before other threads see it. */
+    public List<TopologyListener> listeners() {
+        return List.of(cleanup, cleanupCheck);
     }
 }

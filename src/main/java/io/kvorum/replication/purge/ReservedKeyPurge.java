@@ -4,6 +4,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.walk.PacedWalk;
@@ -15,6 +16,8 @@ import io.kvorum.version.ReservedKeys;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Removes reserved keys soon after they have expired or were deleted. Otherwise idempotency keys, or a lock for each
@@ -51,19 +54,26 @@ final class ReservedKeyPurge {
     }
 
     /**
-     * Whether a purge is safe now. It is not while the voters change or key ranges are being transferred to this node,
-     * because a node that was not asked could then hand over an old value.
+     * Whether a purge of these keys is safe now. It is not while the voters change, or a transfer may still bring this
+     * node an old value of one of the keys.
      */
-    private boolean mayPurge() {
-        return mayRemove() && host.paxos().gate().isAtRest() && host.transfer().isAtRest();
+    private boolean mayPurge(List<String> keys) {
+        return mayRemove()
+                && host.paxos().gate().isAtRest()
+                && host.transfer().isAtRest(source -> !membership.topology().isMember(source) || mayHold(source, keys));
+    }
+
+    private boolean mayHold(String member, List<String> keys) {
+        KeyHolders holders = host.formerReplicas().holders();
+        return keys.stream().anyMatch(key -> holders.of(key).contains(member));
     }
 
     /** Serves a {@link ReservedPurgeRequest} from any member, including this node. */
     Future<List<Boolean>> answer(ReservedPurgeRequest request) {
-        return mayPurge()
+        return mayPurge(request.keys())
                 ? oldFiles.advance()
                         .ifWitnessed(() -> host.storage().purge(request))
-                        .map(answers -> mayPurge() ? answers : null)
+                        .map(answers -> mayPurge(request.keys()) ? answers : null)
                 : Future.succeededFuture();
     }
 
@@ -102,38 +112,40 @@ final class ReservedKeyPurge {
 
     /**
      * One scan over the unused reserved keys, under one ring. Every node scans, and the first node to reach a key
-     * removes it from all members.
+     * removes it from all its holders.
      */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
-        private final PurgePermit permit = new PurgePermit(oldFiles.statuses()::verifyAndInheritAge);
-        private boolean someAreSilent;
+        private final PurgePermit permit;
+        private final Predicate<String> notHeldBack;
 
         Visit(Ring by) {
             this.by = by;
+            this.permit = new PurgePermit(
+                    oldFiles.statuses()::verifyAndInheritAge,
+                    host.formerReplicas()::holders,
+                    PurgePermit.down(by.nodes(), ports));
+            this.notHeldBack = permit.notHeldBack();
         }
 
         @Override
         public boolean wants(String key) {
-            return true;
+            return notHeldBack.test(key);
         }
 
         @Override
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
-            return permit.whenGranted(part, () -> purge(records, part));
+            return permit.whenGranted(records, part, (free, holders) -> purge(free, holders, part));
         }
 
-        private Future<?> purge(List<Replicas.Held> records, PacedWalk.Part part) {
+        private Future<?> purge(List<Replicas.Held> records, KeyHolders holders, PacedWalk.Part part) {
             long floor = floorAbove(records);
             List<String> keys =
                     records.stream().map(held -> held.record().key()).toList();
-            return askAll(new ReservedPurgeRequest(floor, keys, false), part).compose(answers -> {
-                if (!answers.areComplete() || isDone()) {
-                    return Future.succeededFuture();
-                }
-                List<String> agreed = answers.agreed(keys);
-                return Future.join(remove(floor, agreed, part), repair(keys, Set.copyOf(agreed)));
-            });
+            return askHolders(new ReservedPurgeRequest(floor, keys, false), holders, part)
+                    .compose(answers -> isDone()
+                            ? Future.succeededFuture()
+                            : Future.join(remove(floor, answers.agreed(), holders, part), repair(answers.objected())));
         }
 
         /**
@@ -149,40 +161,39 @@ final class ReservedKeyPurge {
             return (latest + FLOOR_STEP_MILLIS - 1) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
         }
 
-        private Future<?> remove(long floor, List<String> agreed, PacedWalk.Part part) {
+        private Future<?> remove(long floor, List<String> agreed, KeyHolders holders, PacedWalk.Part part) {
             if (agreed.isEmpty()) {
                 return Future.succeededFuture();
             }
-            return askAll(new ReservedPurgeRequest(floor, agreed, true), part)
-                    .onSuccess(answers -> ports.listener().purged(answers.removed(agreed)));
+            return askHolders(new ReservedPurgeRequest(floor, agreed, true), holders, part)
+                    .onSuccess(answers -> ports.listener().purged(answers.removed(by)));
         }
 
         /**
          * Repairs the keys to whose removal a member objected. That member has usually missed the last write, and the
          * key may never be read again, so read repair would not help.
          */
-        private Future<?> repair(List<String> keys, Set<String> agreed) {
-            return Future.join(keys.stream()
-                    .filter(key -> !agreed.contains(key))
-                    .map(host.coordinator()::repair)
-                    .toList());
+        private Future<?> repair(List<String> keys) {
+            return Future.join(keys.stream().map(host.coordinator()::repair).toList());
         }
 
-        private Future<PurgeAnswers> askAll(ReservedPurgeRequest request, PacedWalk.Part part) {
-            return PurgeAnswers.askAll(by, part, node -> ask(node, request));
+        private Future<PurgeAnswers<String>> askHolders(
+                ReservedPurgeRequest all, KeyHolders holders, PacedWalk.Part part) {
+            return new PurgeAnswers<>(all.keys(), Function.identity())
+                    .collect(
+                            holders,
+                            part,
+                            (node, its) -> ask(node, new ReservedPurgeRequest(all.floorMillis(), its, all.remove())));
         }
 
         @Override
         public void giveUp(Set<String> nodes) {
-            someAreSilent = true;
+            permit.giveUp(nodes);
         }
 
         @Override
         public boolean isDone() {
-            return someAreSilent
-                    || membership.ring() != by
-                    || !mayPurge()
-                    || !by.nodes().stream().allMatch(ports.replicas()::isUp);
+            return permit.isRefused() || membership.ring() != by || !mayPurge(List.of());
         }
 
         @Override

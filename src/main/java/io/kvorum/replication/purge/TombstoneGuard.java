@@ -185,19 +185,24 @@ public final class TombstoneGuard {
                 done -> engine.metadata().purgeFiles().raise(horizon, failure -> done.complete(null, failure)));
         return retention.mayHaveExpired(deletedMillis, clock.wallMillis())
                 ? raised
-                : raised.compose(durable -> Future.future(
-                        done -> engine.acceptor().raisePromiseFloor(horizon, failure -> done.complete(null, failure))));
+                : raised.compose(durable -> raiseFloor(horizon));
     }
 
     /**
-     * Adopts another node's purge horizon. Below the level that introduced the horizon's file, the horizon is saved
-     * when the level rises.
+     * Adopts another node's purge horizon and promise floor, which stand in for the keys that were purged without this
+     * node. Below the level that introduced the horizon's file, the horizon is saved when the level rises.
      */
     public Future<Void> inherit(PurgeHorizon horizon) {
         engine.metadata().purgeFiles().inherit(horizon);
-        return keepsHorizon()
+        Future<Void> saved = keepsHorizon()
                 ? Future.future(done -> engine.metadata().purgeFiles().save(failure -> done.complete(null, failure)))
                 : Future.succeededFuture();
+        return horizon.reservedMillis() == 0 ? saved : saved.compose(done -> raiseFloor(horizon.reservedMillis()));
+    }
+
+    private Future<Void> raiseFloor(long millis) {
+        return Future.future(
+                done -> engine.acceptor().raisePromiseFloor(millis, failure -> done.complete(null, failure)));
     }
 
     /**

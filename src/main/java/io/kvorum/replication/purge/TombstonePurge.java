@@ -6,6 +6,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.replication.walk.RecordWalk;
@@ -13,7 +14,6 @@ import io.kvorum.ring.Ring;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -21,10 +21,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Removes tombstones that have been kept long enough, from all members at once. A node that still held a value which a
- * tombstone superseded would bring that value back. So a tombstone is removed only when every member has responded that
- * it holds this tombstone or nothing for the key, and that no older record can be in transit to it. One unresponsive
- * member keeps all tombstones in place.
+ * Removes tombstones that have been kept long enough, from all their holders at once ({@link KeyHolders}). A node that
+ * still held a value which a tombstone superseded would bring that value back. So a tombstone is removed only when every
+ * holder has responded that it has this tombstone or nothing for the key, and that no older record can be in transit to
+ * it. An unresponsive member keeps in place the tombstones of the keys that it may hold.
  *
  * <p>A member that lacks the tombstone does not need to get it, because no value is left for the tombstone to
  * supersede. So a removal that reached only some members does no harm, and the next scan finishes it.
@@ -43,11 +43,12 @@ public final class TombstonePurge {
     private final LongFunction<RecordWalk> tombstones;
     private final Nodes nodes;
     private final Supplier<Future<List<String>>> verifyMembers;
+    private final Supplier<KeyHolders> holders;
     private final Supplier<Layout> layout;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
     private int walks;
-    /** The unresponsive members that blocked the last scan. */
+    /** The unresponsive members for which the last scan left tombstones in place. */
     private Set<String> lastSilent = Set.of();
 
     /** Sends a request to any member, including this node. */
@@ -62,7 +63,8 @@ public final class TombstonePurge {
      *
      * @param tombstones scans this node's records that hold no value and were written before a given time, in
      *     milliseconds since 1970
-     * @param verifyMembers yields the members that may be running on old files
+     * @param verifyMembers yields the members that keep all purges from starting
+     * @param holders the holders of keys under the current layout
      * @param layout the current layout
      */
     TombstonePurge(
@@ -71,12 +73,14 @@ public final class TombstonePurge {
             LongFunction<RecordWalk> tombstones,
             Nodes nodes,
             Supplier<Future<List<String>>> verifyMembers,
+            Supplier<KeyHolders> holders,
             Supplier<Layout> layout) {
         this.settings = settings;
         this.ports = ports;
         this.tombstones = tombstones;
         this.nodes = nodes;
         this.verifyMembers = verifyMembers;
+        this.holders = holders;
         this.layout = layout;
     }
 
@@ -107,7 +111,7 @@ public final class TombstonePurge {
         walk = new PacedWalk(
                 ports,
                 tombstones.apply(deletedBefore),
-                new Visit(ring, settings.retention(), key -> hasTurn(ring, key, turn), this::walked));
+                new Visit(settings.retention(), permit(), key -> hasTurn(ring, key, turn), this::walked));
         walk.start();
     }
 
@@ -120,32 +124,39 @@ public final class TombstonePurge {
         return !replicas.isEmpty() && replicas.get(turn % replicas.size()).equals(settings.self());
     }
 
+    private PurgePermit permit() {
+        return new PurgePermit(
+                verifyMembers, holders, PurgePermit.down(layout.get().ring().nodes(), ports));
+    }
+
     private void walked(Visit visit) {
-        if (visit.removed > 0 || !visit.silent.equals(lastSilent)) {
-            ports.listener().purgeEnded(visit.removed, visit.silent);
+        Set<String> silent = visit.permit.awaited();
+        if (visit.removed > 0 || !silent.equals(lastSilent)) {
+            ports.listener().purgeEnded(visit.removed, silent);
         }
-        lastSilent = visit.silent;
+        lastSilent = silent;
         // Retry soon after a blocked scan. A member that does not respond has usually just received an old record.
-        later(visit.isDone());
+        later(visit.isDone() || !silent.isEmpty());
     }
 
     /** Creates a scan, not yet started, that purges the given tombstones under a different retention. */
     PacedWalk walkOf(RecordWalk records, Predicate<String> wanted, Retention retention, Runnable ended) {
-        return new PacedWalk(ports, records, new Visit(layout.get().ring(), retention, wanted, visit -> ended.run()));
+        PurgePermit permit = permit();
+        return new PacedWalk(
+                ports, records, new Visit(retention, permit, wanted.and(permit.notHeldBack()), visit -> ended.run()));
     }
 
     /** One scan over the tombstones, under one ring. */
     private final class Visit implements PacedWalk.Visitor {
-        private final Ring by;
+        private final Ring by = layout.get().ring();
         private final Retention retention;
         private final Predicate<String> wanted;
         private final Consumer<Visit> whenEnded;
-        private final Set<String> silent = new TreeSet<>();
-        private final PurgePermit permit = new PurgePermit(verifyMembers);
+        private final PurgePermit permit;
         private long removed;
 
-        Visit(Ring by, Retention retention, Predicate<String> wanted, Consumer<Visit> whenEnded) {
-            this.by = by;
+        Visit(Retention retention, PurgePermit permit, Predicate<String> wanted, Consumer<Visit> whenEnded) {
+            this.permit = permit;
             this.retention = retention;
             this.wanted = wanted;
             this.whenEnded = whenEnded;
@@ -166,45 +177,51 @@ public final class TombstonePurge {
         @Override
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
             long now = ports.clock().wallMillis();
-            List<Tombstone> expired = records.stream()
+            List<Replicas.Held> due = records.stream()
                     .filter(held -> retention.hasExpired(held.record(), now))
+                    .toList();
+            if (due.isEmpty()) {
+                return Future.succeededFuture();
+            }
+            return permit.whenGranted(due, part, (free, of) -> ask(identify(free), false, of, part)
+                    .compose(answers -> remove(answers.agreed(), of, part)));
+        }
+
+        private List<Tombstone> identify(List<Replicas.Held> records) {
+            return records.stream()
                     .map(held -> new Tombstone(
                             held.record().key(),
                             held.digest(),
                             held.record().versioned().latest().millis()))
                     .toList();
-            if (expired.isEmpty()) {
-                return Future.succeededFuture();
-            }
-            return permit.whenGranted(part, () -> askAll(new PurgeRequest(expired, false), part)
-                    .compose(answers -> remove(answers.agreed(expired), part)));
         }
 
-        private Future<?> remove(List<Tombstone> agreed, PacedWalk.Part part) {
+        private Future<?> remove(List<Tombstone> agreed, KeyHolders of, PacedWalk.Part part) {
             if (agreed.isEmpty() || !isInForce()) {
                 return Future.succeededFuture();
             }
-            return askAll(new PurgeRequest(agreed, true), part).onSuccess(answers -> {
-                int gone = answers.removed(agreed.stream().map(Tombstone::key).toList());
+            return ask(agreed, true, of, part).onSuccess(answers -> {
+                int gone = answers.removed(by);
                 removed += gone;
                 ports.listener().purged(gone);
             });
         }
 
-        private Future<PurgeAnswers> askAll(PurgeRequest request, PacedWalk.Part part) {
+        private Future<PurgeAnswers<Tombstone>> ask(
+                List<Tombstone> all, boolean remove, KeyHolders of, PacedWalk.Part part) {
             long until = ports.nanosIn(settings.peerTimeoutMillis());
-            return PurgeAnswers.askAll(by, part, node -> nodes.purge(node, request, until));
+            return new PurgeAnswers<>(all, Tombstone::key)
+                    .collect(of, part, (node, its) -> nodes.purge(node, new PurgeRequest(its, remove), until));
         }
 
-        /** Ends the scan, because no tombstone can be removed without these members. */
         @Override
         public void giveUp(Set<String> failed) {
-            silent.addAll(failed);
+            permit.giveUp(failed);
         }
 
         @Override
         public boolean isDone() {
-            return !silent.isEmpty() || !isInForce();
+            return permit.isRefused() || !isInForce();
         }
 
         @Override

@@ -1,11 +1,16 @@
 package io.kvorum.replication.quarantine;
 
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Members;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -13,17 +18,19 @@ import java.util.function.Supplier;
  * recognize a copy of the files that was taken while the node ran. Used on the coordinator's loop.
  */
 public final class IncarnationAdvance {
-    /** While {@link #isWitnessed} holds, every member recognizes files that lack a write of at least this age. */
+    /** While {@link #isWitnessed} holds, enough members recognize files that lack a write of at least this age. */
     public static final long LAG_MILLIS = 5_000;
 
     /**
-     * The interval between advances, each of which rewrites a small file. Two pings must fit into the rest of the lag.
+     * The interval between advances, each of which rewrites a small file. A purge must fit into the rest of the lag.
      */
     private static final long EVERY_MILLIS = 3_000;
 
+    private final String self;
     private final ReplicationPorts ports;
+    private final OldFiles.Host host;
     private final Members members;
-    private final OldFiles.Storage storage;
+    private final PurgeStatuses statuses;
     private Scheduler.Cancellable next = () -> {};
     private boolean stopped;
 
@@ -35,13 +42,20 @@ public final class IncarnationAdvance {
 
     private long coveredNanos;
 
-    /** The value of {@code coveredNanos} for the latest incarnation that all members know. */
+    /** The latest incarnation that enough members have saved; null before the first. */
+    private Incarnation witnessed;
+
+    /** The value of {@code coveredNanos} for that incarnation. */
     private long witnessedNanos;
 
-    IncarnationAdvance(ReplicationPorts ports, Members members, OldFiles.Storage storage) {
+    private Future<Boolean> announcement = Future.succeededFuture(false);
+
+    IncarnationAdvance(String self, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
+        this.self = self;
         this.ports = ports;
-        this.members = members;
-        this.storage = storage;
+        this.host = host;
+        this.members = host.members();
+        this.statuses = statuses;
         // The start was itself a new incarnation.
         this.coveredNanos = ports.clock().nanoTime();
         this.witnessedNanos = ports.nanosIn(-LAG_MILLIS);
@@ -68,13 +82,51 @@ public final class IncarnationAdvance {
     }
 
     /**
-     * Runs a step of a purge once this node has saved the other members' incarnations. Yields null instead, unless all
-     * members know a recent incarnation of this node.
+     * Runs a step of a purge once enough members have saved a recent incarnation of this node, and yields null if they
+     * have not. Enough means that the rest are too few to vouch for old files.
      */
     public <T> Future<T> ifWitnessed(Supplier<Future<T>> purge) {
-        return members.incarnationMonitor()
-                .flush()
+        if (!isWitnessed() && announcement.isComplete()) {
+            announcement = announce();
+        }
+        Future<?> announced = isWitnessed() ? Future.succeededFuture() : announcement;
+        // Nodes of 0.5.0 announce nothing, and rely on each purge to have their incarnations saved.
+        return announced
+                .compose(done -> members.incarnationMonitor().flush())
                 .compose(saved -> isWitnessed() ? purge.get() : Future.succeededFuture());
+    }
+
+    /** Advances the incarnation, and yields whether enough members would now recognize all earlier files. */
+    public Future<Boolean> advanceNow() {
+        return members.incarnationMonitor()
+                .advance()
+                .compose(advanced -> advanced ? announce() : Future.succeededFuture(false));
+    }
+
+    /**
+     * Calls the members, which save the incarnation of a caller before they report their status. Yields true as soon as
+     * enough of them have, so that a frozen member delays no purge.
+     */
+    private Future<Boolean> announce() {
+        Incarnation own = members.incarnationMonitor().incarnations().own();
+        long nanos = coveredNanos;
+        Set<String> silent = new TreeSet<>(members.membership().topology().memberIds());
+        silent.remove(self);
+        Promise<Boolean> enough = Promise.promise();
+        List<Future<PurgeStatus>> calls = statuses.reachable().stream()
+                .map(member -> statuses.of(member).andThen(status -> {
+                    if (status.succeeded()
+                            && silent.remove(member.id())
+                            && !enough.future().isComplete()
+                            && host.formerReplicas().holders().canDoWithout(silent)) {
+                        witnessed = own;
+                        witnessedNanos = nanos;
+                        enough.complete(true);
+                    }
+                }))
+                .toList();
+        Future.join(calls).onComplete(ended -> enough.tryComplete(false));
+        return enough.future();
     }
 
     private boolean isWitnessed() {
@@ -82,8 +134,9 @@ public final class IncarnationAdvance {
         return !isEnabled() || witnessedNanos - ports.nanosIn(-LAG_MILLIS) > 0;
     }
 
+    /** An incarnation covers more time for as long as the log does not grow. */
     private void noteWitnesses() {
-        if (members.incarnationMonitor().isKnownToAll()) {
+        if (members.incarnationMonitor().incarnations().own().equals(witnessed)) {
             witnessedNanos = coveredNanos;
         }
     }
@@ -95,7 +148,7 @@ public final class IncarnationAdvance {
         }
         noteWitnesses();
         long askedNanos = ports.clock().nanoTime();
-        return storage.lastCommit().compose(commit -> {
+        return host.storage().lastCommit().compose(commit -> {
             Future<Boolean> covered =
                     commit == coveredCommit ? incarnationMonitor.flush().map(true) : incarnationMonitor.advance();
             return covered.onSuccess(isCovered -> {

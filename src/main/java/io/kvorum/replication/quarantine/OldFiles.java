@@ -7,6 +7,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
+import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.walk.RecordWalk;
@@ -64,26 +65,29 @@ public final class OldFiles implements Subsystem {
     }
 
     /** The other parts of the node that this package uses. */
-    public record Host(Members members, RangeTransfer transfer, Storage storage, Nodes peers) {}
+    public record Host(
+            Members members, FormerReplicas formerReplicas, RangeTransfer transfer, Storage storage, Nodes peers) {}
 
     public OldFiles(ReplicationSettings settings, ReplicationPorts ports, Host host) {
         this.settings = settings;
         this.ports = ports;
         this.host = host;
         statuses = new PurgeStatuses(settings, ports, host);
-        advance = new IncarnationAdvance(ports, host.members(), host.storage());
+        advance = new IncarnationAdvance(settings.self(), ports, host, statuses);
         quarantine = new Quarantine(settings, ports, host, statuses);
     }
 
     @Override
     public void start(Topology inForce, Ring ring) {
         advance.start();
+        statuses.start();
         quarantine.start();
     }
 
     @Override
     public void stop() {
         advance.stop();
+        statuses.stop();
         quarantine.stop();
     }
 

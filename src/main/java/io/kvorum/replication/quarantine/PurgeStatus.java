@@ -1,5 +1,6 @@
 package io.kvorum.replication.quarantine;
 
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import java.util.Set;
 
@@ -7,13 +8,15 @@ import java.util.Set;
  * A node's report of how far it has purged, and of how far its records can be trusted.
  *
  * @param awaited the sources without which the node cannot finish receiving its key ranges
+ * @param cleanups which keys each member may hold, as far as the node knows
  */
-public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited) {
+public record PurgeStatus(PurgeHorizon horizon, State state, Set<String> awaited, CleanupReports cleanups) {
     /**
      * The status assumed for a member whose version has no purge horizon. Such a member is a witness for the keys that
      * it serves, and is not awaited for other keys.
      */
-    static final PurgeStatus UNKNOWN = new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of());
+    static final PurgeStatus UNKNOWN =
+            new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of(), CleanupReports.NONE);
 
     /** The state of the node's data, which determines what it means if the node has no record of a key. */
     public enum State {

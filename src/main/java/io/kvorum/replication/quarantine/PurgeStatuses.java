@@ -2,6 +2,7 @@ package io.kvorum.replication.quarantine;
 
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -19,9 +20,13 @@ import java.util.TreeMap;
  * loop.
  */
 public final class PurgeStatuses {
+    private static final long GOSSIP_MILLIS = 2_000;
+
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final OldFiles.Host host;
+    private Scheduler.Cancellable next = () -> {};
+    private int turn;
 
     PurgeStatuses(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host) {
         this.settings = settings;
@@ -29,14 +34,58 @@ public final class PurgeStatuses {
         this.host = host;
     }
 
-    /** Yields this node's status, or null until some member has told this node whether its files are old. */
+    /** Schedules the next exchange of cleanup reports. Callers outside this class call it once. */
+    void start() {
+        if (settings.retention().isLimited()) {
+            next = ports.scheduler().after(GOSSIP_MILLIS, this::gossip);
+        }
+    }
+
+    void stop() {
+        next.cancel();
+    }
+
+    /**
+     * Asks the members in turn until all are known to have cleaned up. A purge asks them too, but a report has to arrive
+     * before its member goes down.
+     */
+    private void gossip() {
+        start();
+        if (host.formerReplicas().isEnabled() && !host.formerReplicas().haveAllCleanedUp()) {
+            List<Member> others = reachable();
+            if (!others.isEmpty()) {
+                of(others.get(Math.floorMod(settings.self().hashCode() + turn++, others.size())));
+            }
+        }
+    }
+
+    /** The other members that are up. */
+    List<Member> reachable() {
+        return host.members().membership().topology().members().stream()
+                .filter(member ->
+                        !member.id().equals(settings.self()) && ports.replicas().isUp(member.id()))
+                .toList();
+    }
+
+    /**
+     * Yields this node's status, or null until some member has told this node whether its files are old. The caller's
+     * incarnation is saved first, so that the response makes this node its witness ({@link IncarnationAdvance}).
+     */
     public Future<PurgeStatus> own() {
-        return host.storage().purgeHorizon().map(horizon -> {
-            State state = ownState();
-            return state == null
-                    ? null
-                    : new PurgeStatus(horizon, state, host.transfer().awaited());
-        });
+        return host.members()
+                .incarnationMonitor()
+                .flush()
+                .compose(saved -> host.storage().purgeHorizon())
+                .map(horizon -> {
+                    State state = ownState();
+                    return state == null
+                            ? null
+                            : new PurgeStatus(
+                                    horizon,
+                                    state,
+                                    host.transfer().awaited(),
+                                    host.formerReplicas().reports());
+                });
     }
 
     private State ownState() {
@@ -63,36 +112,48 @@ public final class PurgeStatuses {
     /** Yields the statuses of the other members by their ids, omitting members that reported none. Never fails. */
     Future<Map<String, PurgeStatus>> ofOthers() {
         Map<String, PurgeStatus> statuses = new TreeMap<>();
-        List<Future<PurgeStatus>> calls = host.members().membership().topology().members().stream()
-                .filter(member ->
-                        !member.id().equals(settings.self()) && ports.replicas().isUp(member.id()))
+        List<Future<PurgeStatus>> calls = reachable().stream()
                 .map(member -> of(member).onSuccess(status -> statuses.put(member.id(), status)))
                 .toList();
         return Future.join(calls).otherwiseEmpty().map(statuses);
     }
 
-    private Future<PurgeStatus> of(Member node) {
-        return host.peers().purgeStatus(node).transform((status, failure) -> {
-            if (ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)) {
-                return Future.succeededFuture(PurgeStatus.UNKNOWN);
-            }
-            if (failure != null) {
-                return Future.failedFuture(failure);
-            }
-            return status == null
-                    ? Future.failedFuture("Node " + node.id() + " has yet to confirm that its data is complete")
-                    : Future.succeededFuture(status);
-        });
+    /** Yields a member's status, and adopts its cleanup reports. Fails if the member reports none. */
+    Future<PurgeStatus> of(Member node) {
+        return host.peers()
+                .purgeStatus(node)
+                .transform((status, failure) -> {
+                    if (ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)) {
+                        return Future.succeededFuture(PurgeStatus.UNKNOWN);
+                    }
+                    if (failure != null) {
+                        return Future.failedFuture(failure);
+                    }
+                    return status == null
+                            ? Future.failedFuture("Node " + node.id() + " has yet to confirm that its data is complete")
+                            : Future.succeededFuture(status);
+                })
+                .onSuccess(status -> host.formerReplicas().learn(status.cleanups()));
     }
 
     /**
-     * Yields the members, including this node, that may be running on old files or did not report a status. If there
-     * are none, this node also inherits the cluster's age from the other members. Never fails.
+     * Yields the members, including this node, that keep all purges from starting: those that may be running on old files
+     * or did not report a status. Purges can do without a few silent members. Nodes that have restarted cannot have heard
+     * those, and then count as verified because a majority has vouched for them. If the result is empty, this node also
+     * inherits the cluster's age from the other members. Never fails.
      */
     public Future<List<String>> verifyAndInheritAge() {
         return ofOthers().map(others -> {
-            List<String> unverified = host.members().membership().topology().memberIds().stream()
-                    .filter(id -> !isVerified(id.equals(settings.self()) ? ownState() : stateOf(others.get(id))))
+            List<String> members = host.members().membership().topology().memberIds();
+            List<String> silent = members.stream()
+                    .filter(id -> !id.equals(settings.self()) && !others.containsKey(id))
+                    .toList();
+            boolean doesWithout =
+                    !silent.isEmpty() && host.formerReplicas().holders().canDoWithout(silent);
+            List<String> unverified = members.stream()
+                    .filter(id -> !(doesWithout && silent.contains(id)))
+                    .filter(id ->
+                            !isVerified(id.equals(settings.self()) ? ownState() : stateOf(others.get(id)), doesWithout))
                     .toList();
             if (unverified.isEmpty()) {
                 inheritAge(others.values());
@@ -117,8 +178,10 @@ public final class PurgeStatuses {
         return statusOrNull == null ? null : statusOrNull.state();
     }
 
-    private static boolean isVerified(State stateOrNull) {
-        return stateOrNull != null && stateOrNull != State.UNVERIFIED && stateOrNull != State.QUARANTINED;
+    private static boolean isVerified(State stateOrNull, boolean doesWithoutSome) {
+        return stateOrNull != null
+                && (doesWithoutSome || stateOrNull != State.UNVERIFIED)
+                && stateOrNull != State.QUARANTINED;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
@@ -72,6 +73,10 @@ final class Quarantine implements PacedWalk.Visitor {
         boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
         if (mayHoldPurgedValues) {
             members.incarnationMonitor().onQuarantine(this::begin);
+            // Not the level in use, because old files may date from before the cluster reached it.
+            if (members.levels().levels().own().speaks() >= Level.INDEPENDENT_RANGES.number()) {
+                members.incarnationMonitor().requireMajority();
+            }
         }
         if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
             members.readGate().guardSiblings();

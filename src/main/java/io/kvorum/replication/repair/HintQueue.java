@@ -4,6 +4,7 @@ import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.function.Predicate;
 
 /** The hints for one node, oldest first, with at most one for each key. Used on one loop, except for {@link #size}. */
 final class HintQueue {
@@ -77,5 +78,9 @@ final class HintQueue {
 
     long bytes() {
         return bytes;
+    }
+
+    boolean hasKey(Predicate<String> wanted) {
+        return hints.keySet().stream().anyMatch(wanted);
     }
 }

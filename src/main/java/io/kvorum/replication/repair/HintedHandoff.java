@@ -144,6 +144,13 @@ public final class HintedHandoff implements Hints {
                         .anyMatch(one -> hasValue(one.queue.find(key)) || hasValue(one.inFlight.get(key)));
     }
 
+    /** Whether a hint for any of these keys is waiting or being delivered. */
+    public boolean hasHintFor(Predicate<String> keys) {
+        return missed.values().stream()
+                .anyMatch(one ->
+                        one.queue.hasKey(keys) || one.inFlight.keySet().stream().anyMatch(keys));
+    }
+
     private static boolean hasValue(Hint hintOrNull) {
         return hintOrNull != null && !hintOrNull.versioned().values().isEmpty();
     }

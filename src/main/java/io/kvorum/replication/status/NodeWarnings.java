@@ -10,11 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Warnings about nodes that are otherwise healthy, concerning their quotas, failed reloads and old files. */
+/** Warnings about nodes that are otherwise healthy, concerning their quotas, failed reloads, old files and purges. */
 public final class NodeWarnings {
     private NodeWarnings() {}
 
@@ -31,7 +33,36 @@ public final class NodeWarnings {
         differing(quotas).ifPresent(warnings::add);
         failedReloads(statuses).ifPresent(warnings::add);
         warnings.addAll(oldFiles(statuses));
+        heldBack(statuses).ifPresent(warnings::add);
         return warnings;
+    }
+
+    /** The warning about tombstones that members hold back. It ends with their return, although the figures lag. */
+    private static Optional<String> heldBack(Map<String, NodeStatus> statuses) {
+        Set<String> down = new TreeSet<>();
+        long total = 0;
+        long most = 0;
+        for (NodeStatus status : statuses.values()) {
+            if (status.heldBackBytes() != null && status.heldBackBytes() > 0 && status.unreachable() != null) {
+                down.addAll(status.unreachable());
+                total += status.heldBackBytes();
+                most = Math.max(most, status.heldBackBytes());
+            }
+        }
+        if (down.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isOne = down.size() == 1;
+        return Optional.of("Deleted and expired keys cannot be purged while " + NodeNames.format(down)
+                + (isOne ? " is" : " are") + " unreachable. They take " + size(total) + " so far, and up to "
+                + size(most) + " on one node. Start "
+                + (isOne ? "that node, or remove it" : "those nodes, or remove them")
+                + " with \"kvorum cluster leave\".");
+    }
+
+    private static String size(long bytes) {
+        long kib = (bytes + 1_023) / 1_024;
+        return kib < 10_240 ? kib + " KiB" : kib / 1_024 + " MiB";
     }
 
     /** The warnings about old files. Nodes that have set nothing aside so far share one. */

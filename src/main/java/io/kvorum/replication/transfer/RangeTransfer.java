@@ -157,9 +157,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return run == null || run.isReceived() ? Set.of() : run.awaited();
     }
 
-    /** Whether this node holds its ranges, and no page of a transfer can still be in transit to it. */
-    public boolean isAtRest() {
-        return readGate.isConfirmed() && (run == null || run.isOver()) && !restartWouldAskDeparted();
+    /** Whether this node holds its ranges, and no page can still be in transit to it from a source that matters. */
+    public boolean isAtRest(Predicate<String> matters) {
+        return readGate.isConfirmed() && (run == null || run.isOver(matters)) && !restartWouldAskDeparted();
     }
 
     /** Whether this node holds its ranges, and its disk records that for the current members and layout. */

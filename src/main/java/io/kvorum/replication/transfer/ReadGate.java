@@ -20,6 +20,7 @@ public final class ReadGate {
     private volatile State state = new State(null, null, NEVER, SkippedEpochs.NOTHING, true);
     private volatile boolean trustsLeavers;
     private volatile boolean guardsSiblings;
+    private volatile KeyRanges accepted = KeyRanges.ALL;
     private long generation;
 
     /**
@@ -105,6 +106,20 @@ public final class ReadGate {
                         "Node " + self + " may have started with outdated data, and has yet to check for keys that"
                                 + " were deleted while it was offline. Use another node")
                 : null;
+    }
+
+    /** Restricts the keys of which other nodes may store copies here, because purges of the rest do not ask this node. */
+    public void acceptOnly(KeyRanges ranges) {
+        accepted = ranges.equals(KeyRanges.ALL) ? KeyRanges.ALL : ranges;
+    }
+
+    /** Why another node must not store a copy of the key here; null if it may. */
+    @SuppressWarnings("ReferenceEquality") // saves hashing the key on a node that replicates all keys
+    public KvorumException copyRefusal(String key) {
+        KeyRanges ranges = accepted;
+        return ranges == KeyRanges.ALL || ranges.contains(key)
+                ? null
+                : new KvorumException(FailureCode.INVALID_REQUEST, "Node " + self + " is not a replica of this key");
     }
 
     /** Whether this node is receiving all its keys, and has none of them yet. */

@@ -134,9 +134,9 @@ final class TransferRun {
         return received;
     }
 
-    /** Whether the ranges have been received, and no source is still being asked. */
-    boolean isOver() {
-        return received && pulls.isEmpty();
+    /** Whether the ranges have been received, and no source that matters is still being asked. */
+    boolean isOver(Predicate<String> matters) {
+        return received && pulls.keySet().stream().noneMatch(matters);
     }
 
     /** Whether a source that is no longer a member is still being asked. */

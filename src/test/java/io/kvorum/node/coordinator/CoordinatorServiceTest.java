@@ -7,6 +7,7 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages.Leave;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.RenewActor;
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
@@ -76,6 +77,7 @@ class CoordinatorServiceTest {
                         levels,
                         1,
                         null,
+                        CleanupReports.NONE,
                         false,
                         false,
                         false,

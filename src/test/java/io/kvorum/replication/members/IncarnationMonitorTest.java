@@ -141,6 +141,48 @@ class IncarnationMonitorTest {
         assertThat(behind).isEmpty();
     }
 
+    private IncarnationMonitor needingMajority(int members, List<String> checks) {
+        IncarnationMonitor watch = watch(members, started, false);
+        watch.onQuarantine(() -> checks.add("begun"));
+        watch.requireMajority();
+        return watch;
+    }
+
+    private void vouch(IncarnationMonitor watch, String node, Topology itsList) {
+        watch.hear(node, OTHER, earlier.ownText());
+        watch.hearList(node, itsList.digest());
+    }
+
+    @Test
+    void voucher_counts_only_once_this_node_has_its_member_list() {
+        List<String> checks = new ArrayList<>();
+        IncarnationMonitor watch = needingMajority(3, checks);
+
+        vouch(watch, "node2", members(5));
+        watch.hear("node2", OTHER, started.ownText());
+        assertThat(answersReads()).isFalse();
+        watch.changed(members(5), null, null);
+        assertThat(answersReads()).as("two of five").isFalse();
+        vouch(watch, "node3", members(5));
+
+        assertThat(answersReads()).isTrue();
+        assertThat(checks).isEmpty();
+    }
+
+    @Test
+    void files_are_checked_if_a_majority_responds_but_cannot_vouch() {
+        List<String> checks = new ArrayList<>();
+        IncarnationMonitor watch = needingMajority(4, checks);
+
+        vouch(watch, "node2", members(4));
+        watch.hear("node3", OTHER, null);
+        assertThat(checks).containsExactly("begun");
+        assertThat(answersReads()).isFalse();
+        watch.endQuarantine();
+
+        assertThat(answersReads()).isTrue();
+    }
+
     @Test
     void node_has_heard_all_only_once_the_last_member_has_spoken() {
         IncarnationMonitor watch = watch(3, started, false);

@@ -75,6 +75,7 @@ class MovePlanTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -2,6 +2,8 @@ package io.kvorum.replication.purge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.CleanupReports;
+import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.InstantReplicas;
@@ -10,6 +12,7 @@ import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
@@ -26,7 +29,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Node1 asks; node4 is a replica of few of the keys, and has to agree all the same. */
+/** Node1 asks; node4 is a replica of few of the keys, and has to agree all the same because it has reported no cleanup. */
 class TombstonePurgeTest {
     private static final long KEEP_MILLIS = 100_000;
     private static final int KEYS = 40;
@@ -48,6 +51,7 @@ class TombstonePurgeTest {
                 deletedBefore -> nodes::walk,
                 this::answer,
                 () -> Future.succeededFuture(unverified),
+                () -> new KeyHolders(Topology.NONE, ring, CleanupReports.NONE),
                 () -> new Layout(ring, Rings.USUAL));
     }
 

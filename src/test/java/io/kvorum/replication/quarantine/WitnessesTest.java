@@ -2,6 +2,7 @@ package io.kvorum.replication.quarantine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.cluster.CleanupReports;
 import io.kvorum.replication.quarantine.PurgeStatus.State;
 import io.kvorum.replication.quarantine.Witnesses.Role;
 import io.kvorum.storage.metadata.PurgeHorizon;
@@ -17,10 +18,12 @@ class WitnessesTest {
     private static Witnesses witnesses(State ofB, String awaitedByB, State ofC) {
         Map<String, PurgeStatus> statuses = new HashMap<>();
         if (ofB != null) {
-            statuses.put("b", new PurgeStatus(PurgeHorizon.NONE, ofB, Set.of(awaitedByB.split(" ", -1))));
+            statuses.put(
+                    "b",
+                    new PurgeStatus(PurgeHorizon.NONE, ofB, Set.of(awaitedByB.split(" ", -1)), CleanupReports.NONE));
         }
         if (ofC != null) {
-            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of()));
+            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of(), CleanupReports.NONE));
         }
         return new Witnesses("a", List.of("a", "b", "c"), statuses);
     }

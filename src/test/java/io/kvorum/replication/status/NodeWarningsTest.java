@@ -37,7 +37,8 @@ class NodeWarningsTest {
                 null,
                 quotas,
                 staleFiles,
-                oldFiles);
+                oldFiles,
+                null);
     }
 
     private static NodeStatus with(QuotaStatus... quotas) {
@@ -104,5 +105,41 @@ class NodeWarningsTest {
                 .singleElement()
                 .asString()
                 .contains("failed to reload on b,");
+    }
+
+    private static NodeStatus holdingBack(long bytes, String... unreachable) {
+        return new NodeStatus(
+                "up",
+                null,
+                null,
+                1,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                List.of(unreachable),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                bytes);
+    }
+
+    @Test
+    void tombstones_that_a_dead_member_holds_back_are_one_warning_with_the_remedy() {
+        assertThat(NodeWarnings.of(Map.of(
+                        "a", holdingBack(20 << 20, "d"), "b", holdingBack(5 << 20, "d"), "c", holdingBack(0, "e"))))
+                .containsExactly(
+                        "Deleted and expired keys cannot be purged while d is unreachable. They take 25 MiB so"
+                                + " far, and up to 20 MiB on one node. Start that node, or remove it with \"kvorum cluster leave\".");
+        assertThat(NodeWarnings.of(Map.of("a", holdingBack(100), "b", holdingBack(0, "d"))))
+                .isEmpty();
     }
 }

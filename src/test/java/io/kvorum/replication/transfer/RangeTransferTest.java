@@ -237,7 +237,7 @@ class RangeTransferTest {
         List.of("node1", "node2", "node3").forEach(this::end);
         assertThat(readGate.isClosed()).isFalse();
         assertThat(transfer.allowsPurge()).isFalse();
-        assertThat(transfer.isAtRest()).isFalse();
+        assertThat(transfer.isAtRest(source -> true)).isFalse();
 
         saving = Future.succeededFuture();
         transfer.tick();

@@ -246,6 +246,14 @@ public final class SimCluster implements SimWire.WireSpy {
         return nodes.stream().filter(node -> node.isRunning() && isCalled(node)).toList();
     }
 
+    /** Whether every node that runs knows that all members hold only the keys that they replicate. */
+    public boolean haveAllCleanedUp() {
+        return running().stream()
+                .allMatch(node -> node.isUp()
+                        && !node.process().topology().layout().isMoving()
+                        && node.process().coordinator().formerReplicas().haveAllCleanedUp());
+    }
+
     /** All nodes, those that have not joined yet included. */
     public List<SimNode> nodes() {
         return nodes;

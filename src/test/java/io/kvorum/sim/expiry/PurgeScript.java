@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Three simulated nodes, which a test fills, empties and rolls back. */
+/** Three or more simulated nodes, which a test fills, empties and rolls back. */
 final class PurgeScript {
     static final long SECOND = 1_000_000_000L;
     static final RequestOptions IF_ABSENT = RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY);
@@ -92,6 +92,12 @@ final class PurgeScript {
         node.start();
         within(60, "the join", () -> node.isUp() && node.process().topology().isMember(node.id()));
         return node;
+    }
+
+    /** Waits until all nodes know that no member holds keys of others, and have saved that. */
+    void awaitCleanupReports() {
+        within(120, "all members have cleaned up", cluster::haveAllCleanedUp);
+        pass(1);
     }
 
     /** Removes a member, which keeps running. */

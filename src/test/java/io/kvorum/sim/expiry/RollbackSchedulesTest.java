@@ -338,6 +338,9 @@ class RollbackSchedulesTest {
         rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
         script.c.kill();
         script.c.wipe();
+        // Otherwise the empty node may respond first, and take the records before they are known to be old.
+        script.b.start();
+        script.pass(2);
 
         script.startAll();
 

@@ -139,7 +139,7 @@ public record Rollback(
         }
     }
 
-    private static void write(SimCluster cluster, SimClient client, String key, String valueOrNull, Random random) {
+    static void write(SimCluster cluster, SimClient client, String key, String valueOrNull, Random random) {
         List<SimNode> running = cluster.running();
         if (!running.isEmpty()) {
             client.write(running.get(random.nextInt(running.size())), key, valueOrNull, 0, null, null, result -> {});

@@ -1,0 +1,224 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.cluster.Topology;
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.Members;
+import io.kvorum.replication.quarantine.IncarnationAdvance;
+import io.kvorum.replication.repair.HintedHandoff;
+import io.kvorum.replication.walk.PacedWalk;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.RangeKeys;
+import io.kvorum.ring.Ring;
+import io.kvorum.version.Level;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Finds out when {@link Cleanup} has finished for good, and reports that, so that purges of other nodes' keys no longer
+ * ask this node. A <em>leftover</em> is a record or hint of a key that this node does not replicate. The steps:
+ *
+ * <ol>
+ *   <li>The node refuses further copies of such keys. A late hint would otherwise leave a value where no purge looks.
+ *   <li>A scan finds no leftover. If there may have been one before, the scan is repeated after the transit time,
+ *       because another node may have read it, and a snapshot must have made its removal durable.
+ *   <li>The node advances its incarnation, so that the members would recognize files that still have leftovers.
+ * </ol>
+ *
+ * <p>Used on the coordinator's loop.
+ */
+final class CleanupCheck implements TopologyListener {
+    private static final long MAX_MILLIS = TimeUnit.MINUTES.toMillis(2);
+
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Purges.Host host;
+    private final Members members;
+    private final HintedHandoff hints;
+    private final IncarnationAdvance advance;
+    private Scheduler.Cancellable next = () -> {};
+    private long delayMillis = Cleanup.FIRST_MILLIS;
+    private PacedWalk walk;
+
+    /** Counts the changes of the member list, each of which abandons the check in progress. */
+    private long changes;
+
+    /** The ranges that this node replicates, and those that it has lost since the last check began. */
+    private KeyRanges accepted = KeyRanges.NONE;
+
+    /** Whether there may have been a leftover since the last scan that found none. */
+    private boolean isDirty;
+
+    private boolean wasEverDirty;
+    private long quietFromNanos;
+
+    CleanupCheck(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Purges.Host host,
+            HintedHandoff hints,
+            IncarnationAdvance advance) {
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        this.members = host.members();
+        this.hints = hints;
+        this.advance = advance;
+        this.isDirty = !members.startedEmpty();
+        this.quietFromNanos = ports.clock().nanoTime();
+    }
+
+    /** Accepts the ranges of the current layouts, and begins the check anew. Does nothing if tombstones stay forever. */
+    void start() {
+        if (settings.retention().isLimited()) {
+            stop();
+            Layout layout = members.membership().layout();
+            accept(accepted.plus(rangesIn(layout)).plus(layout.isMoving() ? rangesIn(layout.next()) : KeyRanges.NONE));
+            delayMillis = Cleanup.FIRST_MILLIS;
+            later(delayMillis);
+        }
+    }
+
+    void stop() {
+        changes++;
+        next.cancel();
+        if (walk != null) {
+            walk.stop();
+        }
+    }
+
+    @Override
+    public void changed(Topology after, Ring before, Ring now) {
+        start();
+    }
+
+    private KeyRanges rangesIn(Layout layout) {
+        return layout.ring().rangesOf(settings.self());
+    }
+
+    private void accept(KeyRanges ranges) {
+        accepted = ranges;
+        if (refusesCopies()) {
+            members.readGate().acceptOnly(ranges);
+        }
+    }
+
+    private boolean refusesCopies() {
+        return members.levels().levels().own().requires() >= Level.INDEPENDENT_RANGES.number();
+    }
+
+    private void later(long millis) {
+        next = ports.scheduler().after(millis, this::begin);
+    }
+
+    private void begin() {
+        Layout layout = members.membership().layout();
+        if (layout.isMoving() || !layout.ring().nodes().contains(settings.self())) {
+            // The next change of the member list starts the check again.
+            return;
+        }
+        KeyRanges own = rangesIn(layout);
+        isDirty |= !own.equals(accepted) || !refusesCopies();
+        accept(own);
+        if (!host.formerReplicas().isEnabled()
+                || host.formerReplicas().hasCleanedUp()
+                || !members.incarnationMonitor().isConfirmed()) {
+            later(Cleanup.FIRST_MILLIS);
+            return;
+        }
+        walk = new PacedWalk(ports, host.storage()::walk, new Scan(own));
+        walk.start();
+    }
+
+    private void foundNone(long beganNanos) {
+        if (isDirty) {
+            isDirty = false;
+            wasEverDirty = true;
+            quietFromNanos = ports.nanosIn(settings.retention().underWayMillis());
+        }
+        if (beganNanos - quietFromNanos < 0) {
+            later(1 + Math.max(0, ports.millisUntil(quietFromNanos)));
+            return;
+        }
+        long asOf = changes;
+        long generation = generation();
+        areRemovalsDurable()
+                .compose(durable -> durable ? advance.advanceNow() : Future.succeededFuture(false))
+                .otherwise(false)
+                .onSuccess(isWitnessed -> {
+                    if (asOf == changes) {
+                        if (isWitnessed && generation == generation()) {
+                            host.formerReplicas().cleanedUp();
+                        }
+                        later(Cleanup.FIRST_MILLIS);
+                    }
+                });
+    }
+
+    private long generation() {
+        return members.incarnationMonitor().incarnations().own().generation();
+    }
+
+    /** The storage responds to a purge only once no crash can undo a cleanup, and requests the snapshot for that. */
+    private Future<Boolean> areRemovalsDurable() {
+        return wasEverDirty
+                ? host.storage().purge(new PurgeRequest(List.of(), false)).map(answers -> answers != null)
+                : Future.succeededFuture(true);
+    }
+
+    /** One search for a leftover, which ends at the first. */
+    private final class Scan implements PacedWalk.Visitor {
+        private final KeyRanges own;
+        private final long beganNanos = ports.clock().nanoTime();
+        private boolean found;
+
+        Scan(KeyRanges own) {
+            this.own = own;
+            this.found = hints.hasHintFor(this::wants);
+        }
+
+        @Override
+        public boolean wants(String key) {
+            return !own.contains(key);
+        }
+
+        @Override
+        public Predicate<String> wanted() {
+            return new RangeKeys(KeyRanges.ALL.minus(own), this::wants);
+        }
+
+        @Override
+        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+            found = true;
+            return Future.succeededFuture();
+        }
+
+        @Override
+        public void giveUp(Set<String> nodes) {
+            // This visitor calls no other node.
+        }
+
+        @Override
+        public boolean isDone() {
+            return found;
+        }
+
+        @Override
+        public void ended(boolean whole) {
+            if (whole && !found) {
+                foundNone(beganNanos);
+                return;
+            }
+            isDirty = true;
+            later(delayMillis);
+            delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
+        }
+    }
+}
