@@ -83,7 +83,7 @@ public record CleanupReports(long version, long move, Map<String, Place> members
         Map<String, Report> both = new HashMap<>(reports);
         other.reports.forEach((id, report) ->
                 both.merge(id, report, (own, theirs) -> PRECEDENCE.compare(own, theirs) >= 0 ? own : theirs));
-        return new CleanupReports(version, move, members, both);
+        return with(both);
     }
 
     /** Voids the reports of the members that have lost data since, given the latest generation of each. */
@@ -93,7 +93,12 @@ public record CleanupReports(long version, long move, Map<String, Place> members
             long generation = generationOf.applyAsLong(id);
             return generation > report.generation() ? Report.voided(generation) : report;
         });
-        return new CleanupReports(version, move, members, valid);
+        return with(valid);
+    }
+
+    /** Returns this instance if nothing changes, which is the usual case, and spares callers a deep comparison. */
+    private CleanupReports with(Map<String, Report> other) {
+        return other.equals(reports) ? this : new CleanupReports(version, move, members, other);
     }
 
     /**

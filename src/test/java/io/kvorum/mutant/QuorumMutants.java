@@ -139,8 +139,8 @@ final class QuorumMutants {
             Mutant.of("purged-when-any-member-agrees", "A tombstone goes although a member holds what it superseded.")
                     .in(
                             "replication/purge/PurgeAnswers.java",
-                            ".allMatch(answer -> answer.get(at))",
-                            ".anyMatch(answer -> answer.get(at))")
+                            "!refused.contains(item)",
+                            "granted.values().stream().anyMatch(yes -> yes.contains(item))")
                     .caughtByTest("replication.purge.TombstonePurgeTest", KEEPS_TOMBSTONES),
             Mutant.of(
                             "purged-while-older-is-under-way",

@@ -16,8 +16,9 @@ class PurgeCostTest {
     private static final int KEYS = 200;
     private static final String PREFIX = "counted-";
 
-    /** The shortest periods that the settings allow, because the pings of a large cluster are costly to simulate. */
-    private static final String BRISK = "{'tombstones':{'keepSeconds':36},'clock':{'maxSkewMs':1000}}";
+    /** Short periods and few tokens, because the pings of a large cluster are costly to simulate. */
+    private static final String BRISK = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
+            + "'quorum':{'timeoutMs':500,'maxTimeoutMs':500},'cluster':{'vnodes':1}}";
 
     private static double mentionsPerKey(int nodes) {
         PurgeScript script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, nodes, 0, BRISK);
