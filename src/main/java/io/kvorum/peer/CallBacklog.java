@@ -1,5 +1,6 @@
 package io.kvorum.peer;
 
+import java.util.Collection;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -29,6 +30,12 @@ final class CallBacklog {
     CallBacklog(LongSupplier limit, BooleanSupplier isAnyPeerResponsive) {
         this.limit = limit;
         this.isAnyPeerResponsive = isAnyPeerResponsive;
+    }
+
+    /** Creates the backlog of a loop, given a live view of that loop's links. */
+    static CallBacklog ofLinks(PeerSettings settings, Collection<PeerLink> links) {
+        return new CallBacklog(settings.backlogBytes(), () -> links.stream()
+                .anyMatch(link -> link.peer().isResponsive()));
     }
 
     /** Returns the access to this backlog for the queues of one peer. */

@@ -53,7 +53,7 @@ public final class FrontLinks {
         this.known = known;
         this.clock = clock;
         this.soon = soon;
-        this.backlog = peers.newBacklog();
+        this.backlog = CallBacklog.ofLinks(peers.settings(), links.values());
         this.http = new PeerHttp(
                 wire, peers.settings(), known.topology(), known.incarnations(), known.levels(), entropy, this::observe);
     }

@@ -120,7 +120,7 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                 levelMonitor::levels,
                 entropy,
                 this::observe);
-        this.backlog = newBacklog();
+        this.backlog = CallBacklog.ofLinks(settings, links.values());
         this.log = new PeerLog(membership::topology);
         connect(membership.topology().nodes());
     }
@@ -128,12 +128,6 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     /** Sets the listener for the members' clocks. */
     public void onClock(ClockListener listener) {
         clocks = listener;
-    }
-
-    /** Creates the backlog of one loop. Callable from any thread. */
-    CallBacklog newBacklog() {
-        return new CallBacklog(settings.backlogBytes(), () -> links.values().stream()
-                .anyMatch(link -> link.peer().isResponsive()));
     }
 
     PeerSettings settings() {

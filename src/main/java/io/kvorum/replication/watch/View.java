@@ -20,8 +20,12 @@ import java.util.function.Consumer;
  * change a view.
  */
 final class View {
-    /** The estimated heap usage of a view without keys. */
+    /** The estimated heap usage of a view without keys, including its first few subscriptions. */
     private static final int BYTES = 2_000;
+
+    private static final int INCLUDED_SUBSCRIPTIONS = 8;
+    /** The estimate for each further subscription, with its entries in the member's feed and in a mark. */
+    private static final int SUBSCRIPTION_BYTES = 400;
     /**
      * The delay before an overdue expiry is read again. The Paxos round that expires a reserved key may use a clock
      * that is behind this node's.
@@ -107,7 +111,12 @@ final class View {
             subscriptions.put(node, new Subscription(this, node, feeds.acquire(node, this), context));
         }
         members.stream().filter(node -> !subscriptions.containsKey(node)).forEach(node -> feeds.release(node, this));
+        context.memory().add(subscriptionBytes(wanted) - subscriptionBytes(members));
         members = wanted;
+    }
+
+    private static long subscriptionBytes(List<String> members) {
+        return (long) SUBSCRIPTION_BYTES * Math.max(0, members.size() - INCLUDED_SUBSCRIPTIONS);
     }
 
     /** The subscription at a member. Null for a node that is not among {@link #members}, and once the view is closed. */
