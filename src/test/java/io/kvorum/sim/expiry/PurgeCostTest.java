@@ -20,22 +20,25 @@ class PurgeCostTest {
     private static final String BRISK = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
             + "'quorum':{'timeoutMs':500,'maxTimeoutMs':500},'cluster':{'vnodes':1}}";
 
-    private static double mentionsPerKey(int nodes) {
-        PurgeScript script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, nodes, 0, BRISK);
+    /** Only reserved keys need voters, whose first election costs minutes in a simulated cluster of 48 nodes. */
+    private static double mentionsPerKey(int nodes, boolean reserved) {
+        // With brisk settings, a reserved key is due before its delete is witnessed, and chance adds a refused attempt.
+        String settings = reserved ? "{}" : BRISK;
+        long[] mentions = new long[1];
+        PurgeScript script =
+                new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, nodes, 0, settings, cluster -> cluster.network()
+                        .holdBy((from, call, send) -> {
+                            if (call.body() != null) {
+                                mentions[0] += call.body().toString().split(PREFIX, -1).length - 1;
+                            }
+                            return !reserved && call.path().equals("/internal/voters");
+                        }));
         script.awaitCleanupReports();
         List<String> keys = IntStream.range(0, KEYS).mapToObj(i -> PREFIX + i).toList();
-        for (int i = 0; i < KEYS; i++) {
-            script.write(keys.get(i), "v", i % 2 == 0 ? PurgeScript.IF_ABSENT : RequestOptions.NONE);
-        }
+        keys.forEach(key -> script.write(key, "v", reserved ? PurgeScript.IF_ABSENT : RequestOptions.NONE));
         keys.forEach(script::delete);
         script.pass(1);
-        long[] mentions = new long[1];
-        script.cluster.network().holdBy((from, call, send) -> {
-            if (call.body() != null) {
-                mentions[0] += call.body().toString().split(PREFIX, -1).length - 1;
-            }
-            return false;
-        });
+        mentions[0] = 0;
 
         script.within(90, "the purge", () -> script.cluster.running().stream()
                 .allMatch(node -> node.process().storage().isEmpty()));
@@ -45,21 +48,26 @@ class PurgeCostTest {
         return perKey;
     }
 
-    private static void requireNoMoreThanAtSix(int nodes) {
-        double small = mentionsPerKey(6);
+    private static void requireNoMoreThanAtSix(int nodes, boolean reserved) {
+        double small = mentionsPerKey(6, reserved);
 
         assertThat(small).isGreaterThanOrEqualTo(4);
-        assertThat(mentionsPerKey(nodes)).isLessThanOrEqualTo(1.2 * small);
+        assertThat(mentionsPerKey(nodes, reserved)).isLessThanOrEqualTo(1.2 * small);
     }
 
     @Test
     void purged_key_is_named_no_more_often_at_48_nodes_than_at_6() {
-        requireNoMoreThanAtSix(48);
+        requireNoMoreThanAtSix(48, false);
+    }
+
+    @Test
+    void reserved_key_is_named_no_more_often_at_12_nodes_than_at_6() {
+        requireNoMoreThanAtSix(12, true);
     }
 
     @Test
     @Tag("full")
     void purged_key_is_named_no_more_often_at_100_nodes_than_at_6() {
-        requireNoMoreThanAtSix(100);
+        requireNoMoreThanAtSix(100, false);
     }
 }

@@ -24,6 +24,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Three or more simulated nodes, which a test fills, empties and rolls back. */
@@ -49,6 +50,17 @@ final class PurgeScript {
 
     /** @param founders so many of the first machines start at once */
     PurgeScript(EngineType engine, MemorySettings memory, int founders, int spare, String settings) {
+        this(engine, memory, founders, spare, settings, unstarted -> {});
+    }
+
+    /** @param prepare runs before any node starts */
+    PurgeScript(
+            EngineType engine,
+            MemorySettings memory,
+            int founders,
+            int spare,
+            String settings,
+            Consumer<SimCluster> prepare) {
         cluster = new SimCluster(
                 SimSettings.of(founders, spare).purging(),
                 new JsonObject(settings.replace('\'', '"')),
@@ -60,6 +72,7 @@ final class PurgeScript {
         a = cluster.nodes().get(0);
         b = cluster.nodes().get(1);
         c = cluster.nodes().get(2);
+        prepare.accept(cluster);
         start(cluster.nodes().subList(0, founders).toArray(SimNode[]::new));
     }
 
