@@ -28,7 +28,7 @@ final class TuningMutants {
                             "replication/repair/HintedHandoff.java",
                             "excess += one.queue.bytes();",
                             "excess = Math.max(excess, one.queue.bytes() - settings.backlogBytes());")
-                    .caughtByTunedSeed(10, Promise.BOUNDED),
+                    .caughtByTunedSeed(48, Promise.BOUNDED),
             Mutant.of(
                             "overwrite-off-the-heap-lost",
                             "A record off the heap stays when one of the same size replaces it.")
