@@ -160,8 +160,12 @@ public final class CoordinatorMessages {
     /** Cancels the move; see {@link Moves#cancel}. Fails with MEMBER_CONFLICT if the switch happens first. */
     public record CancelMove() implements AboutNode<ClusterView> {}
 
-    /** Removes a member or a joining node. Completes once every reachable member has been told. */
-    public record Leave(String id) implements AboutNode<ClusterView> {}
+    /**
+     * Removes a member or a joining node; see {@link Moves#leave}. Completes once every reachable member has been told.
+     *
+     * @param force whether the node leaves immediately, even if requests may fail or the other members lack the space
+     */
+    public record Leave(String id, boolean force) implements AboutNode<ClusterView> {}
 
     /** Makes the members the voters without an election. Completes when the new list is on this node's disk. */
     public record Confirm() implements AboutNode<ClusterView> {}
@@ -208,6 +212,7 @@ public final class CoordinatorMessages {
      * @param joining the nodes that are not members yet
      * @param layout the layout in force and, during a move, the next one
      * @param move null if no node is joining, and no change is requested or in progress
+     * @param receivesFrom the nodes without which this node cannot finish receiving its key ranges, sorted
      */
     public record ClusterView(
             String cluster,
@@ -215,7 +220,19 @@ public final class CoordinatorMessages {
             List<MemberView> members,
             List<MemberView> joining,
             Layout layout,
-            MoveStatus move) {
+            MoveStatus move,
+            List<String> receivesFrom) {
+        /** The view of a node that is not receiving key ranges. */
+        public ClusterView(
+                String cluster,
+                Topology topology,
+                List<MemberView> members,
+                List<MemberView> joining,
+                Layout layout,
+                MoveStatus move) {
+            this(cluster, topology, members, joining, layout, move, List.of());
+        }
+
         public Ring ring() {
             return layout.ring();
         }

@@ -72,6 +72,17 @@ public final class RawClient {
     }
 
     /**
+     * Removes a member immediately, even if requests may fail meanwhile or the other members lack the space for its
+     * keys. Returns the same JSON as {@link #leave}.
+     *
+     * @param id the member's id
+     * @return the new member list
+     */
+    public Future<JsonObject> forceLeave(String id) {
+        return post("/cluster/leave", new JsonObject().put("id", id).put("force", true));
+    }
+
+    /**
      * Makes the current members the voters for conditional writes, without an election. The caller guarantees that no
      * node outside the member list is running, or will ever run again with its data. Returns the same JSON as
      * {@link #clusterNodes()}.

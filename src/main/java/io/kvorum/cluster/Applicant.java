@@ -13,10 +13,24 @@ import java.util.regex.Pattern;
  * @param n the replication factor in the node's configuration
  * @param isNGiven whether that N was set explicitly; otherwise the node adopts the cluster's
  * @param zone the node's zone, or null if it has none
+ * @param room the node's capacity for records; null if it reports none
  */
-public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
+public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, Room room) {
     private static final Pattern TEXT =
-            Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})(,.*)?");
+            Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})"
+                    + "(?:,(memory|disk)=([0-9]{1,18}))?(,.*)?");
+
+    /**
+     * A node's capacity for records.
+     *
+     * @param isOnDisk whether the node keeps its records on disk, rather than in memory
+     */
+    public record Room(boolean isOnDisk, long bytes) {}
+
+    /** A node that does not report its capacity. */
+    public Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
+        this(isEmpty, n, isNGiven, zone, null);
+    }
 
     /**
      * Whether the cluster is a single member that should raise its N to this node's, once there are that many nodes.
@@ -34,7 +48,7 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
      *
      * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
      *     do not know that yet
-     * @param canMove whether all members respond and support moves, and the voters can elect one
+     * @param canMove whether all members support moves, enough of them respond, and the voters can elect one
      * @param grows see {@link #makesGrow}
      * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should ask again later
      */
@@ -96,12 +110,16 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
                         Boolean.parseBoolean(parts.group(1)),
                         Integer.parseInt(parts.group(2)),
                         Boolean.parseBoolean(parts.group(3)),
-                        Member.isId(parts.group(4)) ? parts.group(4) : null)
+                        Member.isId(parts.group(4)) ? parts.group(4) : null,
+                        parts.group(5) == null
+                                ? null
+                                : new Room(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))))
                 : null;
     }
 
     @Override
     public String toString() {
-        return "empty=" + isEmpty + ",n=" + n + ",given=" + isNGiven + ",zone=" + (zone == null ? "" : zone);
+        return "empty=" + isEmpty + ",n=" + n + ",given=" + isNGiven + ",zone=" + (zone == null ? "" : zone)
+                + (room == null ? "" : (room.isOnDisk() ? ",disk=" : ",memory=") + room.bytes());
     }
 }

@@ -14,8 +14,12 @@ import java.util.Map;
  * @param last the move that led to the current layout; null before the first switch
  * @param next the move in progress; null if there is none
  * @param wanted what operators have requested and the cluster does not have yet; null if there is nothing
+ * @param absentFromLast the members that the last move went on without, sorted; empty below level 7
+ * @param absent the members that the move in progress goes on without, sorted; empty below level 7. They need neither
+ *     deliver nor copy keys, because the other replicas do both in their place
  */
-public record ElectedLayout(long version, Move last, Move next, LayoutChange wanted) {
+public record ElectedLayout(
+        long version, Move last, Move next, LayoutChange wanted, List<String> absentFromLast, List<String> absent) {
     /** The state of a cluster that has never had a move. */
     public static final ElectedLayout NONE = new ElectedLayout(0, null, null, null);
 
@@ -23,11 +27,21 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
     private static final Comparator<ElectedLayout> PRECEDENCE =
             Comparator.comparingLong(ElectedLayout::version).thenComparing(ElectedLayout::toString);
 
-    /** @throws IllegalArgumentException when the version is out of range */
+    /** @throws IllegalArgumentException when the version is out of range, or members are absent from no move */
     public ElectedLayout {
         if (version < (last == null && next == null && wanted == null ? 0 : 1) || version >= Topology.MAX_EPOCH) {
             throw new IllegalArgumentException("the layout version must be between 1 and " + (Topology.MAX_EPOCH - 1));
         }
+        absentFromLast = absentFromLast.stream().distinct().sorted().toList();
+        absent = absent.stream().distinct().sorted().toList();
+        if ((last == null && !absentFromLast.isEmpty()) || (next == null && !absent.isEmpty())) {
+            throw new IllegalArgumentException("the layout names absent members, but no layout change");
+        }
+    }
+
+    /** Creates a layout whose moves involve all members. */
+    public ElectedLayout(long version, Move last, Move next, LayoutChange wanted) {
+        this(version, last, next, wanted, List.of(), List.of());
     }
 
     public boolean isMoving() {
@@ -56,22 +70,32 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
 
     /** The successor in which an operator requests this change, or withdraws the request if the change is null. */
     public ElectedLayout wanting(LayoutChange changeOrNull) {
-        return new ElectedLayout(version + 1, last, next, changeOrNull);
+        return new ElectedLayout(version + 1, last, next, changeOrNull, absentFromLast, absent);
     }
 
     /** The successor that begins a move. */
     public ElectedLayout begun(Move move, LayoutChange changeOrNull) {
-        return new ElectedLayout(version + 1, last, move, changeOrNull);
+        return begun(move, changeOrNull, List.of());
+    }
+
+    /** The successor that begins a move without these members. */
+    public ElectedLayout begun(Move move, LayoutChange changeOrNull, List<String> without) {
+        return new ElectedLayout(version + 1, last, move, changeOrNull, absentFromLast, without);
+    }
+
+    /** The successor in which the move goes on without these members. They must include those that are absent now. */
+    public ElectedLayout continuedWithout(List<String> members) {
+        return new ElectedLayout(version + 1, last, next, wanted, absentFromLast, members);
     }
 
     /** The successor that switches to the next layout. */
     public ElectedLayout switched(LayoutChange stillWantedOrNull) {
-        return new ElectedLayout(version + 1, next, null, stillWantedOrNull);
+        return new ElectedLayout(version + 1, next, null, stillWantedOrNull, absent, List.of());
     }
 
     /** The successor that calls the move off but keeps the requested change, so that the move can begin again. */
     public ElectedLayout calledOff() {
-        return new ElectedLayout(version + 1, last, null, wanted);
+        return new ElectedLayout(version + 1, last, null, wanted, absentFromLast, List.of());
     }
 
     /**
@@ -79,8 +103,8 @@ public record ElectedLayout(long version, Move last, Move next, LayoutChange wan
      * otherwise trigger a new move.
      */
     public ElectedLayout cancelled(List<String> joining) {
-        return new ElectedLayout(
-                version + 1, last, null, joining.isEmpty() ? null : new LayoutChange(null, null, List.of(), joining));
+        LayoutChange dismissal = joining.isEmpty() ? null : LayoutChange.removing(joining);
+        return new ElectedLayout(version + 1, last, null, dismissal, absentFromLast, List.of());
     }
 
     /** The later of the two layouts. Commutative. */

@@ -1,9 +1,11 @@
 package io.kvorum.cluster;
 
 import io.kvorum.quorum.QuorumSpec;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A change of the layout that an operator has requested. The request outlives a move that is called off, so that the
@@ -21,6 +23,36 @@ public record LayoutChange(QuorumSpec quorum, Boolean zones, List<String> joinin
     public LayoutChange {
         joining = joining.stream().sorted().toList();
         leaving = leaving.stream().sorted().toList();
+    }
+
+    /** The change that only removes these nodes. */
+    public static LayoutChange removing(List<String> ids) {
+        return new LayoutChange(null, null, List.of(), ids);
+    }
+
+    /** Whether no layout can fulfil both changes. */
+    public boolean contradicts(LayoutChange other) {
+        return differ(quorum, other.quorum)
+                || differ(zones, other.zones)
+                || !Collections.disjoint(joining, other.leaving)
+                || !Collections.disjoint(leaving, other.joining);
+    }
+
+    private static boolean differ(Object oneOrNull, Object otherOrNull) {
+        return oneOrNull != null && otherOrNull != null && !oneOrNull.equals(otherOrNull);
+    }
+
+    /** The change that fulfils both changes, which must not {@linkplain #contradicts contradict} each other. */
+    public LayoutChange and(LayoutChange other) {
+        return new LayoutChange(
+                quorum == null ? other.quorum : quorum,
+                zones == null ? other.zones : zones,
+                Stream.concat(joining.stream(), other.joining.stream())
+                        .distinct()
+                        .toList(),
+                Stream.concat(leaving.stream(), other.leaving.stream())
+                        .distinct()
+                        .toList());
     }
 
     public LayoutChange withQuorum(QuorumSpec otherOrNull) {

@@ -14,14 +14,20 @@ import java.util.stream.Collectors;
  * are separated by {@code |}, and their parts by {@code /}. Anything absent is empty.
  * <pre>2|1/5/a:east,b:west,c:north/n=3,w=2,r=2/b=kv2:8080,c=kv3:8080/||n=1,w=1,r=1/off//b,c</pre>
  *
+ * <p>From level 7, a fifth part names the members that are absent from the last move and from the next, if there are
+ * any: {@code |c/c,d}.
+ *
  * <p>Decoding throws {@link IllegalArgumentException} for any text that encoding would not have produced.
  */
 final class LayoutCodec {
     private LayoutCodec() {}
 
     static String encode(ElectedLayout layout) {
+        String absent = layout.absentFromLast().isEmpty() && layout.absent().isEmpty()
+                ? ""
+                : "|" + joined(layout.absentFromLast()) + "/" + joined(layout.absent());
         return layout.version() + "|" + encode(layout.last()) + "|" + encode(layout.next()) + "|"
-                + encode(layout.wanted());
+                + encode(layout.wanted()) + absent;
     }
 
     private static String encode(Move move) {
@@ -61,8 +67,15 @@ final class LayoutCodec {
 
     static ElectedLayout decode(String text) {
         String[] parts = split(text, "\\|", 4);
-        ElectedLayout layout =
-                new ElectedLayout(Long.parseLong(parts[0]), move(parts[1]), move(parts[2]), change(parts[3]));
+        String[] rest = parts[3].split("\\|", 2);
+        String[] absent = split(rest.length == 2 ? rest[1] : "/", "/", 2);
+        ElectedLayout layout = new ElectedLayout(
+                Long.parseLong(parts[0]),
+                move(parts[1]),
+                move(parts[2]),
+                change(rest[0]),
+                ids(absent[0]),
+                ids(absent[1]));
         if (!encode(layout).equals(text)) {
             throw new IllegalArgumentException("the ring layout is malformed");
         }
@@ -115,7 +128,7 @@ final class LayoutCodec {
         return new RingMembers(ids, zones);
     }
 
-    private static List<String> ids(String text) {
+    static List<String> ids(String text) {
         List<String> ids = items(text);
         ids.forEach(Member::requireId);
         return ids;

@@ -13,12 +13,20 @@ import java.util.Map;
  * @param zones the voters' zones, by id; empty if the ring uses none
  * @param nextVoters during a move, the members of the next layout, which vote in rounds too. The switch makes them the
  *     voters
+ * @param absent the voters that were down at the election and have no keys to receive, so that the list can settle
+ *     without their reports. Sorted, and empty below level 7
  */
-public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLayout layout, List<Voter> nextVoters) {
+public record VoterList(
+        List<Voter> voters,
+        Map<String, String> zones,
+        ElectedLayout layout,
+        List<Voter> nextVoters,
+        List<String> absent) {
     /** @throws IllegalArgumentException if there are no voters, more than a cluster may have, or they are not sorted */
     public VoterList {
         voters = List.copyOf(voters);
         nextVoters = List.copyOf(nextVoters);
+        absent = List.copyOf(absent);
         zones = new RingMembers(idsOf(voters), zones).zones();
         if (voters.isEmpty() || voters.size() > Topology.MAX_MEMBERS) {
             throw new IllegalArgumentException(
@@ -29,6 +37,11 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
                 throw new IllegalArgumentException("a voter list must be sorted by id and have no duplicates");
             }
         }
+    }
+
+    /** A list that settles only once all its voters have reported. */
+    public VoterList(List<Voter> voters, Map<String, String> zones, ElectedLayout layout, List<Voter> nextVoters) {
+        this(voters, zones, layout, nextVoters, List.of());
     }
 
     /** The list of a cluster that has never had a move. */
@@ -106,11 +119,13 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
             return new VoterList(voters(text));
         }
         String[] parts = LayoutCodec.split(text, ";", 4);
+        String[] rest = parts[3].split(";", 2);
         return new VoterList(
                 voters(parts[0]),
                 LayoutCodec.members(parts[1]).zones(),
                 ElectedLayout.parse(parts[2]),
-                voters(parts[3]));
+                voters(rest[0]),
+                LayoutCodec.ids(rest.length == 2 ? rest[1] : ""));
     }
 
     private static List<Voter> voters(String text) {
@@ -127,6 +142,6 @@ public record VoterList(List<Voter> voters, Map<String, String> zones, ElectedLa
                         plain,
                         LayoutCodec.encode(ringMembers()),
                         layout.toString(),
-                        LayoutCodec.joined(nextVoters));
+                        LayoutCodec.joined(nextVoters) + (absent.isEmpty() ? "" : ";" + LayoutCodec.joined(absent)));
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param confirmations how often the members had been confirmed when list 1 was founded. A sequence with a higher count
  *     replaces this one
  * @param origin a random mark that distinguishes this founding from all others
- * @param settled the number of the last list whose voters are all known to have received their keys, or 0. Earlier
+ * @param settled the number of the last list whose voters are all known to have no keys left to receive, or 0. Earlier
  *     lists are no longer needed
  * @param lists the lists from number {@link #first} on
  */

@@ -58,7 +58,10 @@ public record VotingRights(Voter voter, VoterLists lists, Map<Long, KeyRanges> l
             return this;
         }
         long settled = merged.settled();
-        if (settled > 0 && merged.get(settled).has(voter) && !isWhole(merged, settled)) {
+        if (settled > 0
+                && merged.get(settled).has(voter)
+                && !merged.get(settled).absent().contains(voter.id())
+                && !isWhole(merged, settled)) {
             // The list could settle only after this voter reported all its keys received, so these files are an old
             // copy.
             return fresh(voter.id(), merged, entropy);

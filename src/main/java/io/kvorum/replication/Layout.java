@@ -11,6 +11,7 @@ import io.kvorum.ring.Coverage;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -44,18 +45,46 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
      * @param configured the configured quorums, which apply until a move changes N, W or R
      */
     public static Layout of(Topology topology, QuorumSpec configured, int vnodes) {
+        return of(topology, configured, vnodes, List.of());
+    }
+
+    /** The layout of a later member list. It reuses this layout's rings where the members and N are the same. */
+    public Layout followedBy(Topology topology, QuorumSpec configured) {
+        return of(topology, configured, ring.placement().vnodes(), rings());
+    }
+
+    private static Layout of(Topology topology, QuorumSpec configured, int vnodes, List<Ring> known) {
         ElectedLayout elected = topology.layout();
         QuorumSpec spec = elected.quorumOr(configured);
-        Ring ring = new Placement(spec.n(), vnodes).ring(topology.epoch(), topology.ringMembers());
+        Ring ring = ring(topology.epoch(), new Placement(spec.n(), vnodes), topology.ringMembers(), known);
         Layout present = new Layout(ring, spec, elected.version(), null);
-        return elected.isMoving() ? new Layout(ring, spec, elected.version(), present.after(elected.next())) : present;
+        return elected.isMoving()
+                ? new Layout(ring, spec, elected.version(), present.after(elected.next(), known))
+                : present;
     }
 
     /** The layout that the given move leads to from this layout. */
     public Layout after(Move move) {
+        return after(move, rings());
+    }
+
+    private Layout after(Move move, List<Ring> known) {
         QuorumSpec other = move.quorum() == null ? spec : move.quorum();
         Placement placement = new Placement(other.n(), ring.placement().vnodes());
-        return new Layout(placement.ring(ring.epoch(), move.members()), other, version, null);
+        return new Layout(ring(ring.epoch(), placement, move.members(), known), other, version, null);
+    }
+
+    private List<Ring> rings() {
+        return next == null ? List.of(ring) : List.of(ring, next.ring);
+    }
+
+    private static Ring ring(long epoch, Placement placement, RingMembers members, List<Ring> known) {
+        return known.stream()
+                .filter(ring ->
+                        ring.placement().equals(placement) && ring.members().equals(members))
+                .findFirst()
+                .map(ring -> ring.asOf(epoch))
+                .orElseGet(() -> placement.ring(epoch, members));
     }
 
     public boolean isMoving() {

@@ -9,6 +9,7 @@ import io.kvorum.access.Accounts;
 import io.kvorum.access.AccountsCodec;
 import io.kvorum.access.Rights;
 import io.kvorum.access.Tokens;
+import io.kvorum.cli.cluster.DownMembers;
 import io.kvorum.cli.cluster.WaitOption;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
@@ -212,6 +213,7 @@ class SecuredCommandsTest extends CliTest {
                                 .authorities(authority.file())
                                 .token(token),
                         members,
+                        DownMembers.NEEDED,
                         "");
     }
 

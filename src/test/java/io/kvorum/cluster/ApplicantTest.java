@@ -94,4 +94,12 @@ class ApplicantTest {
         assertThat(Applicant.parse("empty=true,n=0,given=true,zone=")).isNull();
         assertThat(Applicant.parse(null)).isNull();
     }
+
+    @Test
+    void the_capacity_follows_the_fields_that_earlier_builds_read() {
+        Applicant sized = new Applicant(true, 3, false, "east", new Applicant.Room(true, 1234));
+
+        assertThat(sized).hasToString("empty=true,n=3,given=false,zone=east,disk=1234");
+        assertThat(Applicant.parse(sized + ",later=1")).isEqualTo(sized);
+    }
 }

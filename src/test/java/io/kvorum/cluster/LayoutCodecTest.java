@@ -89,4 +89,18 @@ class LayoutCodecTest {
         assertThat(new VoterList(both, Map.of(), moving.calledOff(), List.of()).isSwitchFrom(before))
                 .isFalse();
     }
+
+    @Test
+    void absent_members_and_voters_are_read_back_and_add_nothing_to_the_text_of_other_layouts() {
+        String plain = "2||1/5/a,b,c///|";
+        ElectedLayout without = ElectedLayout.parse(plain).continuedWithout(List.of("c", "b"));
+        List<Voter> voters = List.of(new Voter("a", "0".repeat(16)));
+        VoterList list = new VoterList(voters, Map.of(), without.switched(null), List.of(), List.of("a"));
+
+        assertThat(ElectedLayout.parse(plain)).hasToString(plain);
+        assertThat(without).hasToString("3||1/5/a,b,c///||/b,c");
+        assertThat(VoterList.parse(list.toString())).isEqualTo(list);
+        assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse(plain + "|/"));
+        assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse(plain + "|c/"));
+    }
 }

@@ -20,6 +20,14 @@ final class MoveMutants {
     private static final String RECORDS = "sim.moves.MoveRecordSchedulesTest#";
     private static final String ZONES = "sim.moves.MoveZoneSchedulesTest#";
     private static final String WATCHES = "sim.moves.MoveWatchSchedulesTest#";
+    private static final String ABSENT = "sim.moves.AbsentMemberSchedulesTest#";
+    private static final String QUORUMS_WITHOUT =
+            "replication.moves.MovePlannerTest#no_move_begins_without_members_that_a_quorum_of_either_layout_needs";
+    private static final String MISSED_TWO =
+            ABSENT + "member_that_missed_two_moves_serves_and_votes_at_once_while_another_one_is_dead";
+    private static final String DEAD_SUCCESSOR =
+            ABSENT + "write_that_a_leaver_acknowledged_is_on_w_replicas_although_its_successor_is_dead";
+    private static final String DEAD_ZONE = ABSENT + "dead_zone_is_replaced_as_in_the_runbook_and_no_call_fails";
     private static final String ONE_TO_THREE = CALM + "one_node_becomes_three_once_all_three_are_there";
     private static final String ONLY_PRESENT =
             REQUESTS + "read_and_list_during_the_copy_see_what_only_present_replicas_hold";
@@ -133,7 +141,7 @@ final class MoveMutants {
 
     private static final List<Mutant> COPIES = List.of(
             Mutant.of("copy-from-one-source", "A next replica has its keys when one present replica has given them.")
-                    .in(COPY, "sources, sources.size())", "sources, Math.min(1, sources.size()))")
+                    .in(COPY, "pulls.stream().allMatch(pull ->", "pulls.isEmpty() || pulls.stream().anyMatch(pull ->")
                     .caughtByTest(EVERY_SOURCE, "the first source must lack the write"),
             Mutant.of("replicas-that-stay-copy-nothing", "A replica that stays copies nothing although N or W change.")
                     .in(COPY, "present.n() == next.n() && present.w() == next.w()", "true")
@@ -171,18 +179,18 @@ final class MoveMutants {
                             "a key must be forgotten before the move, while its follower is away"));
 
     private static final List<Mutant> CALL_OFFS = List.of(
-            Mutant.of("move-begins-without-a-member", "A move begins although a member does not answer.")
-                    .in(PLANNER, "if (!absent.isEmpty()) {", "if (false) {")
+            Mutant.of("move-begins-without-a-member", "A move begins although a member neither answers nor is absent.")
+                    .in(PLANNER, "if (!awaited.isEmpty()) {", "if (false) {")
                     .in(MOVES, "if (objection == null) {", "if (true) {")
                     .caughtByTest(
-                            FAULTS + "move_does_not_begin_while_a_member_is_down",
+                            FAULTS + "move_does_not_begin_while_a_member_may_be_restarting",
                             "a member must die between wish and move"),
             Mutant.of("lost-disk-calls-no-move-off", "A move goes on although a newcomer has lost its data.")
                     .in(PLANNER, "|| reports.hasNewMark()", "")
                     .in(PLANNER, "said.copy() == Readiness.Copy.LOST", "false")
                     .caughtByTest(MEMBERS + "next_replica_loses_its_disk", "the disk must be lost during the move"),
             Mutant.of("outage-calls-no-move-off", "A move goes on although its next layout has no quorum.")
-                    .in(MOVES, "&& outages.isTooLong()", "&& false")
+                    .in(MOVES, "&& outages.lacksQuorum()", "&& false")
                     .caughtByTest(
                             FAULTS + "move_whose_next_layout_lacks_a_quorum_is_called_off_and_begins_again",
                             "two newcomers must die"));
@@ -267,7 +275,78 @@ final class MoveMutants {
                             "return layout.isMoving() ? layout.isCoveredBy(holding, required) : isMet();")
                     .caughtByTest(ZONE_LOST, "a whole zone must be down"));
 
-    static final List<Mutant> ALL = Stream.of(ELECTIONS, QUORUMS, NEWS, COPIES, CALL_OFFS, NEWCOMERS, ZONES_AND_RANGES)
+    private static final List<Mutant> ABSENT_MEMBERS = List.of(
+            Mutant.of(
+                            "keys-of-absent-member-not-copied",
+                            "A replica that stays ignores that another next replica is absent.")
+                    .in(COPY, ".minus(ofAbsent)", "")
+                    .caughtByTest(DEAD_SUCCESSOR, "the write must miss the replica that stays"),
+            Mutant.of("copy-waits-for-absent-member", "A next replica waits for the keys of an absent member.")
+                    .in(COPY, " && !absent.contains(source.id())", "")
+                    .caughtByTest(DEAD_ZONE, "a member must stay dead"),
+            Mutant.of(
+                            "copy-ignores-later-absence",
+                            "A copy does not follow when a member becomes absent during the move.")
+                    .in(COPY, "topology.layout().absent().equals(absent)", "absent != null")
+                    .caughtByTest(
+                            ABSENT + "move_keeps_its_copy_and_goes_on_when_a_member_dies",
+                            "a member must be dead for a minute"),
+            Mutant.of(
+                            "absent-member-has-only-copy",
+                            "A move does without a member that may have the only copy of a write.")
+                    .in("replication/moves/MoveQuorums.java", "spec.n() - spec.w() + 1", "0")
+                    .caughtByTest(QUORUMS_WITHOUT, "W + R must be at most N"),
+            Mutant.of(
+                            "next-layout-needs-absent-member",
+                            "A move begins although the next layout has no quorum without the absent.")
+                    .in(PLANNER, "MoveQuorums.canMoveTo(present.after(move), absent)", "true")
+                    .caughtByTest(QUORUMS_WITHOUT, "W must rise to N"),
+            Mutant.of(
+                            "absent-member-takes-itself-for-lost",
+                            "A member that was absent from a move serves no reads until it has received all its keys.")
+                    .in("replication/transfer/Holdings.java", "return wasAbsent || ", "return ")
+                    .caughtByTest(MISSED_TWO, "another member must be dead when it returns"),
+            Mutant.of(
+                            "absent-voter-loses-its-mark",
+                            "A voter without which a list has settled takes its files for an old copy.")
+                    .in("cluster/VotingRights.java", "!merged.get(settled).absent().contains(voter.id())", "true")
+                    .caughtByTest(MISSED_TWO, "another voter must be dead when it returns"),
+            Mutant.of("voter-lists-wait-for-absent-voter", "No voter list settles while a voter is dead.")
+                    .in(
+                            "replication/paxos/voters/StatusTally.java",
+                            "lists().inForce().absent().contains(voter.id())",
+                            "false")
+                    .caughtByTest(
+                            ABSENT + "cancelled_change_leaves_no_voter_lists_behind_for_a_dead_member",
+                            "it only keeps lists and reserved keys"));
+
+    private static final List<Mutant> CHANGES_BESIDE_THE_DEAD = List.of(
+            Mutant.of(
+                            "joining-node-waits-for-dead-zone",
+                            "A joining node starts only once all members but W - 1 have answered.")
+                    .in("replication/members/IncarnationMonitor.java", " || topology.hasApplied(self)", "")
+                    .caughtByTest(DEAD_ZONE, "two members must be dead"),
+            Mutant.of("leave-is-always-immediate", "A member leaves without a move although another one is dead.")
+                    .in("replication/moves/OperatorRequests.java", "Departure.needsMove(id, topology, alone)", "false")
+                    .caughtByTest(DEAD_SUCCESSOR, "a member must stay dead"),
+            Mutant.of(
+                            "newcomers-wait-for-each-other",
+                            "A source that is receiving never counts, although it has lost nothing.")
+                    .in("replication/transfer/PossibleHolders.java", " && state != TransferPage.State.GAINING", "")
+                    .caughtByTest(
+                            ABSENT + "two_immediate_joins_beside_a_dead_member_do_not_wait_for_each_other",
+                            "two nodes must join immediately beside a dead one"));
+
+    static final List<Mutant> ALL = Stream.of(
+                    ELECTIONS,
+                    QUORUMS,
+                    NEWS,
+                    COPIES,
+                    CALL_OFFS,
+                    NEWCOMERS,
+                    ZONES_AND_RANGES,
+                    ABSENT_MEMBERS,
+                    CHANGES_BESIDE_THE_DEAD)
             .flatMap(List::stream)
             .toList();
 

@@ -43,10 +43,7 @@ final class RepairMutants {
             Mutant.of(
                             "lack-of-a-source-ignored",
                             "A source that lost its data, or still receives them, counts as one that gave all.")
-                    .in(
-                            "replication/transfer/TransferRun.java",
-                            "} else if (page.state() == TransferPage.State.RECEIVING) {",
-                            "} else if (false) {")
+                    .in("replication/transfer/TransferRun.java", "page.state() == TransferPage.State.RECEIVING ||", "")
                     .caughtByTest(
                             "replication.transfer.RangeTransferTest",
                             "three nodes must meet, one new, one with a new disk, one away; the first seed that broke a"

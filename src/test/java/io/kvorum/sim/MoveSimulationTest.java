@@ -16,6 +16,7 @@ class MoveSimulationTest {
     private static final int SEEDS_OF_A_PROOF = 60;
     private static final String[] OF_A_PROOF = {
         "move called off",
+        "switched without a dead member",
         "switched from n=1 to n=3",
         "switched from n=3 to n=5",
         "switched zones on",
@@ -32,7 +33,13 @@ class MoveSimulationTest {
     private static final int SEEDS_OF_A_SEARCH = 300;
     /** Sixty seeds meet each of these only a few times, and may miss one. */
     private static final String[] OF_A_SEARCH = {
-        "switched from n=5 to n=3", "switched W and R", "zone lost", "members confirmed"
+        "switched from n=5 to n=3",
+        "switched W and R",
+        "zone lost",
+        "members confirmed",
+        "zone died for good",
+        "dead members replaced",
+        "dead member returned"
     };
 
     @BeforeEach

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -65,12 +66,23 @@ public final class ClusterCommand {
             super(console);
         }
 
-        /** @param safe what may be done once they have settled */
-        void change(Function<RawClient, Future<JsonObject>> request, String safe) {
+        /** Requests the change, and prints and returns the members. */
+        JsonObject change(Function<RawClient, Future<JsonObject>> request) {
             wait.check();
-            JsonObject answer = askRaw(request);
+            JsonObject answer = ask(
+                    patient(),
+                    (session, servers) -> session.await(request.apply(RawClient.http(session.vertx(), servers))));
             show(answer, members(answer));
-            wait.await(console(), target().options(console()), answer, safe);
+            return answer;
+        }
+
+        /** @param safe what may be done once the members have settled */
+        void await(JsonObject members, DownMembers down, String safe) {
+            wait.await(console(), target().options(console()), members, down, safe);
+        }
+
+        void awaitRemoval(String id) {
+            wait.awaitRemoval(console(), target().options(console()), id);
         }
     }
 
@@ -134,19 +146,25 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            change(client -> client.join(id, address), "it is safe to make the next change");
+            await(
+                    change(client -> client.join(id, address)),
+                    DownMembers.afterJoinOf(id),
+                    "it is safe to make the next change");
         }
     }
 
     @Command(
             name = "leave",
-            description = "Remove a node from the cluster.",
+            description = {
+                "Remove a node from the cluster.",
+                "If another member is down or another change is in progress, the node stays a member until the others have copied its keys."
+            },
             exitCodeList = {
-                "0:the node is no longer a member",
+                "0:the node is no longer a member, or (without --wait) its removal was accepted",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
                 "3:the specified node is not a member",
-                "4:this member cannot be removed",
+                "4:this member cannot be removed, or the other members lack the space",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },
             footer = {"%nExamples:", "  kvorum cluster leave node4", "  kvorum cluster leave node4 --wait"})
@@ -154,13 +172,27 @@ public final class ClusterCommand {
         @Parameters(paramLabel = "ID", description = "The member's id.")
         private String id;
 
+        @Option(
+                names = "--force",
+                description =
+                        "Remove the node immediately, even if requests may fail or the other members lack the space.")
+        private boolean force;
+
         public Leave(Console console) {
             super(console);
         }
 
         @Override
         protected void execute() {
-            change(client -> client.leave(id), "you can now stop " + id);
+            JsonObject answer = change(client -> force ? client.forceLeave(id) : client.leave(id));
+            if (answer.getJsonArray("leaving", new JsonArray()).contains(id)) {
+                console()
+                        .tell(id + " will leave once the other members have copied its keys. Run \"kvorum cluster"
+                                + " status\" to follow the progress");
+                awaitRemoval(id);
+            } else {
+                await(answer, DownMembers.NEEDED, "you can now stop " + id);
+            }
         }
     }
 
@@ -188,7 +220,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            change(client -> client.confirm(), "conditional writes can resume");
+            await(change(client -> client.confirm()), DownMembers.NEEDED, "conditional writes can resume");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.kvorum.cli.cluster;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -26,25 +28,54 @@ record LayoutGoal(JsonObject request, JsonObject plan) {
         DROPPED
     }
 
+    /** The goal of a {@code cluster leave} that runs as a move, given a later answer of {@code GET /cluster/layout}. */
+    static LayoutGoal removing(String id, JsonObject view) {
+        JsonObject present = view.getJsonObject("present");
+        List<JsonObject> staying = LayoutText.objects(present, "members").stream()
+                .filter(node -> !id.equals(node.getString("id")))
+                .toList();
+        JsonObject to = present.copy().put("members", new JsonArray(staying));
+        JsonObject from = to.copy();
+        from.getJsonArray("members").add(JsonObject.of("id", id));
+        return new LayoutGoal(
+                JsonObject.of("members", LayoutText.ids(to, "members")),
+                JsonObject.of(
+                        "epoch", view.getLong("epoch"), "version", view.getLong("version"), "from", from, "to", to));
+    }
+
     State stateIn(JsonObject view) {
         if (view.getLong("version") < plan.getLong("version")) {
             return State.UNHEARD;
         }
+        JsonObject present = view.getJsonObject("present");
         JsonObject wanted = view.getJsonObject("wanted");
         if (wanted != null && wanted.equals(plan.getJsonObject("wanted"))) {
             return State.WANTED;
         }
-        return isMetBy(view.getJsonObject("present")) ? State.REACHED : State.DROPPED;
+        if (isMetBy(present, new JsonObject())) {
+            return State.REACHED;
+        }
+        // A later request is added to the wanted change.
+        return wanted != null && isMetBy(present, wanted) ? State.WANTED : State.DROPPED;
     }
 
-    /** Looks only at what the request names: other nodes may have joined meanwhile. */
-    private boolean isMetBy(JsonObject present) {
+    /**
+     * Whether the present layout will match the request once the wanted change is applied. Looks only at what the
+     * request changes, because other nodes may have joined or left meanwhile.
+     */
+    private boolean isMetBy(JsonObject present, JsonObject wanted) {
         JsonObject to = plan.getJsonObject("to");
-        List<String> members = LayoutText.ids(present, "members");
-        boolean hasQuorum = !namesQuorum() || LayoutText.quorum(present).equals(LayoutText.quorum(to));
+        List<Object> members = new ArrayList<>(LayoutText.ids(present, "members"));
+        wanted.getJsonArray("joining", new JsonArray()).forEach(members::add);
+        wanted.getJsonArray("leaving", new JsonArray()).forEach(members::remove);
+        boolean hasQuorum = !namesQuorum()
+                || LayoutText.quorum(wanted.containsKey("n") ? wanted : present).equals(LayoutText.quorum(to));
         boolean hasMembers = !request.containsKey("members")
-                || (members.containsAll(LayoutText.ids(to, "members")) && Collections.disjoint(members, leaving()));
-        return hasQuorum && hasMembers && (!request.containsKey("zones") || hasZones(present, to));
+                || (members.containsAll(onlyIn("to", "from")) && Collections.disjoint(members, leaving()));
+        boolean hasZones = !request.containsKey("zones")
+                || request.getBoolean("zones").equals(wanted.getBoolean("zones"))
+                || hasZones(present, to);
+        return hasQuorum && hasMembers && hasZones;
     }
 
     boolean namesQuorum() {
@@ -61,9 +92,14 @@ record LayoutGoal(JsonObject request, JsonObject plan) {
 
     /** The members that the change lets go. */
     List<String> leaving() {
-        List<String> staying = LayoutText.ids(plan.getJsonObject("to"), "members");
-        return LayoutText.ids(plan.getJsonObject("from"), "members").stream()
-                .filter(id -> !staying.contains(id))
+        return onlyIn("from", "to");
+    }
+
+    /** The members of one of the plan's layouts that the other one lacks. */
+    private List<String> onlyIn(String layout, String other) {
+        List<String> others = LayoutText.ids(plan.getJsonObject(other), "members");
+        return LayoutText.ids(plan.getJsonObject(layout), "members").stream()
+                .filter(id -> !others.contains(id))
                 .toList();
     }
 }

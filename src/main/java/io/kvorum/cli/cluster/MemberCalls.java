@@ -53,13 +53,22 @@ final class MemberCalls {
     }
 
     /** How far they are now, by the newest list: somebody else may change it meanwhile. */
-    Future<Settling> look() {
+    Future<Settling> look(DownMembers down) {
         return anyServer.clusterNodes().otherwise(list).compose(answer -> {
-            if (answer.getLong("epoch", 0L) > list.getLong("epoch", 0L)) {
+            if (answer.getLong("epoch", 0L) >= list.getLong("epoch", 0L)) {
                 list = answer;
             }
-            return healths().map(healths -> Settling.of(list, healths)).compose(this::withVoters);
+            return healths()
+                    .map(healths -> Settling.of(list, healths, down))
+                    .compose(this::withSources)
+                    .compose(this::withVoters);
         });
+    }
+
+    private Future<Settling> withSources(Settling keys) {
+        return keys.mayBeBlocked()
+                ? askAll(RawClient::clusterNodes).map(lists -> keys.withSources(lists.values()))
+                : Future.succeededFuture(keys);
     }
 
     /** An older version has neither a status nor voters. */

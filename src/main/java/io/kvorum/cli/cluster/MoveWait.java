@@ -33,6 +33,7 @@ final class MoveWait {
         List<String> leaving = goal.leaving();
         waiting.untilSettled(
                 members(view, "present"),
+                DownMembers.SKIPPED,
                 "the layout is " + LayoutText.layout(view.getJsonObject("present"))
                         + (leaving.isEmpty() ? "" : ". You can now stop " + ListFormat.format(leaving)));
     }

@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
         name = "set",
         description = {
             "Change N, W, R, zones or members without downtime.",
-            "All nodes must be up, and new nodes must be started with --join. With --wait, the command retries until"
-                    + " they are ready. It is safe to run the command again."
+            "Every key needs a quorum of running replicas, and new nodes must be started with --join. With --wait, the"
+                    + " command retries until they are ready. It is safe to run the command again."
         },
         exitCodeList = {
             "0:the change was accepted (with --wait: completed), or there was nothing to change",

@@ -5,20 +5,28 @@ import io.kvorum.text.ListFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** How far the members are with a change of their list, by what each of them says of itself. */
 final class Settling {
     private final SortedMap<String, Stage> behind = new TreeMap<>();
     private final SortedMap<String, List<String>> hindrances = new TreeMap<>();
+    private final SortedSet<String> down = new TreeSet<>();
+    /** The members that cannot finish receiving while the others stay down. */
+    private final SortedSet<String> blocked = new TreeSet<>();
+
     private final Map<String, JsonObject> healths;
 
     private enum Stage {
         SILENT("is", "are", "not responding"),
+        DOWN("is", "are", "down"),
         STARTING("is", "are", "starting"),
         UNAWARE("has", "have", "not seen the change yet"),
         RECEIVING("is", "are", "receiving keys"),
@@ -50,11 +58,17 @@ final class Settling {
      * @param list the members, as {@code GET /cluster/nodes} answers
      * @param healths by id what nodes answered to {@code GET /health}
      */
-    static Settling of(JsonObject list, Map<String, JsonObject> healths) {
+    static Settling of(JsonObject list, Map<String, JsonObject> healths, DownMembers downMembers) {
         Settling settling = new Settling(healths);
         for (Object entry : list.getJsonArray("nodes", new JsonArray())) {
             String id = ((JsonObject) entry).getString("id");
             Stage stage = stage(healths.get(id), list.getLong("epoch", 0L));
+            if (stage == Stage.SILENT
+                    && !((JsonObject) entry).getBoolean("reachable", true)
+                    && !id.equals(downMembers.newcomer())) {
+                settling.down.add(id);
+                stage = downMembers.areNeeded() ? Stage.DOWN : Stage.DONE;
+            }
             if (stage != Stage.DONE) {
                 settling.behind.put(id, stage);
             }
@@ -97,6 +111,40 @@ final class Settling {
         return this;
     }
 
+    /** Whether a member is receiving keys while another one is down. */
+    boolean mayBeBlocked() {
+        return !down.isEmpty() && behind.containsValue(Stage.RECEIVING);
+    }
+
+    /**
+     * Notes which receiving members wait for members that are down, and for no running member.
+     *
+     * @param lists the members' own answers to {@code GET /cluster/nodes}
+     */
+    Settling withSources(Collection<JsonObject> lists) {
+        for (JsonObject list : lists) {
+            List<Object> sources =
+                    list.getJsonArray("receivesFrom", new JsonArray()).stream().toList();
+            if (sources.stream().anyMatch(down::contains) && sources.stream().noneMatch(healths::containsKey)) {
+                LayoutText.objects(list, "nodes").stream()
+                        .filter(node -> node.getBoolean("self", false))
+                        .forEach(node -> blocked.add(node.getString("id")));
+            }
+        }
+        return this;
+    }
+
+    /** Whether nothing is left that can finish while the same members stay down. */
+    boolean isStuck() {
+        return !isDone() && behind.keySet().stream().allMatch(id -> down.contains(id) || blocked.contains(id));
+    }
+
+    /** Names the members without which the change cannot finish, and the remedy. */
+    String remedy() {
+        return "The change cannot finish while " + Stage.DOWN.describe(List.copyOf(down))
+                + ". Start any node that is down, or remove it with \"kvorum cluster leave\". Do not stop another node yet";
+    }
+
     /** Whether every member holds all its keys by the list. */
     boolean isDone() {
         return behind.isEmpty();
@@ -108,10 +156,14 @@ final class Settling {
      * @param safe what may be done if they have followed
      */
     List<String> conclusion(String safe) {
-        if (hindrances.isEmpty()) {
-            return List.of("all keys have been transferred; " + safe);
-        }
         List<String> lines = new ArrayList<>();
+        if (!down.isEmpty()) {
+            lines.add(Stage.DOWN.describe(List.copyOf(down)) + ", and will catch up after a restart");
+        }
+        if (hindrances.isEmpty()) {
+            lines.add("all keys have been transferred; " + safe);
+            return lines;
+        }
         hindrances.forEach((reason, ids) ->
                 lines.add("conditional writes are unavailable on " + ListFormat.format(ids) + ". " + reason));
         lines.add("do not stop any node yet, because removed nodes may still be needed for recovery");
@@ -124,7 +176,7 @@ final class Settling {
 
     /** Whether there is more to tell than that some keys have arrived. */
     boolean differsFrom(Settling beforeOrNull) {
-        return beforeOrNull == null || !behind.equals(beforeOrNull.behind);
+        return beforeOrNull == null || !behind.equals(beforeOrNull.behind) || !blocked.equals(beforeOrNull.blocked);
     }
 
     /** Who is behind, and why. */
@@ -145,6 +197,7 @@ final class Settling {
     }
 
     private String keys(String id) {
-        return " (" + healths.get(id).getValue("keys") + " so far)";
+        return " (" + healths.get(id).getValue("keys") + " so far)"
+                + (blocked.contains(id) ? " and needs " + ListFormat.format(List.copyOf(down)) : "");
     }
 }

@@ -4,6 +4,7 @@ import io.kvorum.cli.command.DurationOption;
 import io.kvorum.cli.command.Session;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.client.RawClient;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,13 +59,26 @@ public final class WaitOption {
      *
      * @param servers whom the command asked
      * @param changed the members, as {@code GET /cluster/nodes} answers
+     * @param down how to treat members that are down
      * @param safe what may be done then
      */
-    public void await(Console console, KvClientOptions servers, JsonObject changed, String safe) {
+    public void await(Console console, KvClientOptions servers, JsonObject changed, DownMembers down, String safe) {
         if (isWanted()) {
             try (Session session = new Session();
                     Waiting waiting = begin(console, session)) {
-                waiting.untilSettled(new MemberCalls(session.vertx(), servers, changed), safe);
+                waiting.untilSettled(new MemberCalls(session.vertx(), servers, changed), down, safe);
+            }
+        }
+    }
+
+    /** Blocks until a move has removed the member, if that was asked for. */
+    void awaitRemoval(Console console, KvClientOptions servers, String id) {
+        if (isWanted()) {
+            try (Session session = new Session();
+                    Waiting waiting = begin(console, session)) {
+                JsonObject view =
+                        session.await(RawClient.http(session.vertx(), servers).layout());
+                new MoveWait(session, waiting, servers, LayoutGoal.removing(id, view)).await();
             }
         }
     }

@@ -12,6 +12,9 @@ final class Waiting implements AutoCloseable {
     private static final long PAUSE_MILLIS = 500;
     private static final long REMINDER_MILLIS = 5_000;
 
+    /** How long a change that needs a member which is down waits for its restart, but at most half of the time limit. */
+    private static final long RESTART_MILLIS = 30_000;
+
     /** A terminal wraps a longer line, and only its last part could be written over. */
     private static final int MAX_COLUMNS = 79;
 
@@ -33,15 +36,24 @@ final class Waiting implements AutoCloseable {
     }
 
     /** @param safe what may be done once every member holds its keys */
-    void untilSettled(MemberCalls members, String safe) {
+    void untilSettled(MemberCalls members, DownMembers down, String safe) {
         Settling before = null;
+        Future<Void> lastChance = deadline;
         while (true) {
-            Settling now = session.await(members.look());
+            Settling now = session.await(members.look(down));
             if (now.isDone()) {
                 now.conclusion(safe).forEach(this::tell);
                 return;
             }
             members.requireAccess(now::isSilent);
+            if (now.isStuck() && (before == null || !before.isStuck())) {
+                lastChance = session.vertx()
+                        .timer(
+                                Math.min(RESTART_MILLIS, TimeUnit.SECONDS.toMillis(maxSeconds) / 2),
+                                TimeUnit.MILLISECONDS);
+            } else if (now.isStuck() && (lastChance.isComplete() || isOver())) {
+                throw new CliException(Exit.UNAVAILABLE, "still_waiting", now.remedy());
+            }
             if (isOver()) {
                 throw overdue("The change is still being applied: " + now
                         + ". Do not stop a node or make another change yet");

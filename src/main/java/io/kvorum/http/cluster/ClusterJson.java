@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
 import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.LayoutChange;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
@@ -15,6 +16,7 @@ import io.kvorum.text.NodeNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -25,7 +27,9 @@ public final class ClusterJson {
     /**
      * Encodes the members as
      * {@code {"cluster","epoch","nodes":[{"id","address","self","reachable","lastContact","zone"}],"joining":[…]}}. The
-     * zone appears only if it is known, and the joining nodes only if there are any.
+     * zone appears only if it is known, and the joining nodes only if there are any. The same holds for two lists of
+     * ids: {@code leaving} has the members that a move is to remove, and {@code receivesFrom} the nodes whose keys this
+     * node is waiting for.
      */
     public static byte[] nodes(ClusterView view) {
         return JsonBytes.line(json -> {
@@ -34,6 +38,16 @@ public final class ClusterJson {
             writeNodes(json, "nodes", view.members(), view.topology());
             if (!view.joining().isEmpty()) {
                 writeNodes(json, "joining", view.joining(), view.topology());
+            }
+            LayoutChange wanted =
+                    Objects.requireNonNullElse(view.topology().layout().wanted(), LayoutChange.NONE);
+            List<String> leaving =
+                    wanted.leaving().stream().filter(view.topology()::isMember).toList();
+            if (!leaving.isEmpty()) {
+                LayoutJson.writeTexts(json, "leaving", leaving);
+            }
+            if (!view.receivesFrom().isEmpty()) {
+                LayoutJson.writeTexts(json, "receivesFrom", view.receivesFrom());
             }
         });
     }

@@ -41,7 +41,8 @@ public final class ClusterRoutes {
             "{\"id\": \"node4\", \"address\": \"host:port\"}",
             Map.of("id", Kind.TEXT, "address", Kind.TEXT));
 
-    private static final JsonShape LEAVE = new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT));
+    private static final JsonShape LEAVE =
+            new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT, "force", Kind.FLAG));
 
     private static final JsonShape EMPTY = new JsonShape("The body", "{}", Map.of());
 
@@ -98,8 +99,8 @@ public final class ClusterRoutes {
         check(exchange);
         gate.requireNoStranger(exchange);
         return JsonBodies.read(exchange, LEAVE)
-                .map(fields -> id(fields.text("id")))
-                .compose(id -> change(exchange, "leave", id, new Leave(id)));
+                .map(fields -> new Leave(id(fields.text("id")), fields.flag("force")))
+                .compose(leave -> change(exchange, "leave", leave.id(), leave));
     }
 
     public Future<Answer> confirm(Exchange exchange) {

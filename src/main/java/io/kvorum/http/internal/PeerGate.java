@@ -148,6 +148,12 @@ public final class PeerGate {
         return true;
     }
 
+    /** Whether this node may send the formats of the given level. */
+    boolean uses(Level level) {
+        Levels own = levels.get();
+        return own != null && own.own().uses() >= level.number();
+    }
+
     /** Whether the caller's release compares clocks, a feature that came with the level {@link Level#PROMISE_FLOOR}. */
     boolean comparesClocks(Exchange exchange) {
         return SpokenLevels.parse(exchange.header(LEVEL)).build() >= Level.PROMISE_FLOOR.number();

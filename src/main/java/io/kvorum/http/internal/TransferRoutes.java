@@ -14,8 +14,10 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferCursors;
+import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.request.RequestRules;
+import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.function.Predicate;
 
@@ -43,7 +45,10 @@ final class TransferRoutes {
     }
 
     private TransferCursors cursors(TransferRequest request) {
-        return new TransferCursors(Incarnation.parse(gate.incarnation()).mark(), readGate.stateSince(request.since()));
+        TransferPage.State state = readGate.stateSince(request.since());
+        boolean isTooNew = state == TransferPage.State.GAINING && !gate.uses(Level.INDEPENDENT_RANGES);
+        return new TransferCursors(
+                Incarnation.parse(gate.incarnation()).mark(), isTooNew ? TransferPage.State.RECEIVING : state);
     }
 
     private Answer page(Exchange exchange, TransferRequest request, TransferCursors cursors, Slice slice) {

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,7 +126,8 @@ final class ClusterMembers implements Members.Ports {
     }
 
     /** Registers the handlers for membership messages from other nodes and from operators. */
-    void addTo(HandlerTable handlers, ReplicationPorts replication, VoterMonitor voters, ClusterViews views) {
+    void addTo(
+            HandlerTable handlers, ReplicationPorts replication, VoterMonitor voters, Moves moves, ClusterViews views) {
         Membership membership = members.membership();
         Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
                 change -> change.compose(changed -> peers.announce()).map(told -> views.current());
@@ -136,14 +138,13 @@ final class ClusterMembers implements Members.Ports {
                         CoordinatorMessages.CatchUp.class,
                         known -> peers.catchUp(known.epoch(), known.digest(), known.senderAddress()))
                 .on(CoordinatorMessages.Learn.class, learn -> membership.learn(learn.topology()))
-                .on(CoordinatorMessages.Join.class, join -> announced.apply(admit(join, voters)))
-                .on(CoordinatorMessages.Leave.class, leave -> announced.apply(membership.leave(leave.id())))
+                .on(CoordinatorMessages.Join.class, join -> announced.apply(admit(join, voters, moves)))
                 .on(CoordinatorMessages.Confirm.class, confirm -> confirm(replication, voters)
                         .map(done -> views.current()))
                 .on(CoordinatorMessages.GetCluster.class, get -> Future.succeededFuture(views.current()));
     }
 
-    private Future<Topology> admit(CoordinatorMessages.Join join, VoterMonitor voters) {
+    private Future<Topology> admit(CoordinatorMessages.Join join, VoterMonitor voters, Moves moves) {
         Membership membership = members.membership();
         Applicant applicant = join.applicant();
         if (applicant == null) {
@@ -153,16 +154,19 @@ final class ClusterMembers implements Members.Ports {
                     membership.layout().spec().n());
             return membership.join(join.member());
         }
-        return membership.change(current -> {
+        UnaryOperator<Topology> admission = current -> {
             VotingStatus voting = voters.status();
-            boolean canMove = members.levels().isReached(Level.PROMISE_FLOOR)
-                    && voting != null
-                    && !voting.state().equals(VotingStatus.WAITING)
-                    && current.memberIds().stream().allMatch(peers::reachable);
+            boolean canMove = voting != null && !voting.state().equals(VotingStatus.WAITING) && moves.canAddNode();
             int n = membership.layout().spec().n();
             boolean grows = applicant.makesGrow(current, n, config.quorum().isNGiven());
             return applicant.admittedTo(current, join.member(), n, canMove, grows);
-        });
+        };
+        String id = join.member().id();
+        Topology admitted = admission.apply(membership.topology());
+        boolean isImmediate = admitted.isMember(id) && !membership.topology().isMember(id);
+        return isImmediate && applicant.room() != null
+                ? moves.requireRoom(id, applicant.room(), admitted).compose(fits -> membership.change(admission))
+                : membership.change(admission);
     }
 
     private Future<Void> hearLevels(CoordinatorMessages.HearLevels told) {

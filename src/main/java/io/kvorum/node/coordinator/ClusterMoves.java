@@ -20,10 +20,12 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
+import io.kvorum.text.ListFormat;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.Objects;
@@ -58,14 +60,25 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         warnOfFlags(logged.quorum());
     }
 
-    /** Registers the handlers for operators' requests to change the layout or cancel a change. */
-    void addTo(HandlerTable handlers, Moves moves, ReplicationPorts ports, Supplier<ClusterView> view) {
+    /** Registers the handlers for operators' requests to change the layout, remove a node or cancel a change. */
+    void addTo(
+            HandlerTable handlers,
+            Moves moves,
+            Membership membership,
+            ReplicationPorts ports,
+            Supplier<ClusterView> view) {
         // An election takes two disk writes at each voter, and may have to wait for the previous election.
         LongSupplier deadline = () -> ports.nanosIn(
                 Math.min(5 * config.quorum().timeoutMs(), config.quorum().maxTimeoutMs() / 2));
         handlers.on(CoordinatorMessages.SetLayout.class, set -> moves.set(
                                 set.request(), set.dryRun(), deadline.getAsLong())
                         .compose(plan -> announce().map(plan)))
+                .on(CoordinatorMessages.Leave.class, leave -> {
+                    Future<?> left = leave.force()
+                            ? membership.leave(leave.id())
+                            : moves.leave(leave.id(), deadline.getAsLong());
+                    return left.compose(changed -> announce()).map(told -> view.get());
+                })
                 .on(CoordinatorMessages.CancelMove.class, cancel -> cancel(moves, deadline.getAsLong(), view));
     }
 
@@ -102,6 +115,9 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         }
         if (layout.isMoving() && !layout.next().equals(logged.next())) {
             LOG.info("Layout change started (proposed {})", described(layout.next()));
+        }
+        if (!layout.absent().isEmpty() && !layout.absent().equals(logged.absent())) {
+            LOG.warn("The layout change goes on without {}, which did not respond", ListFormat.format(layout.absent()));
         }
         logged = layout;
     }

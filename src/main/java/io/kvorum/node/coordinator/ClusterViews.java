@@ -9,6 +9,7 @@ import io.kvorum.peer.Peers;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.MoveStatus;
+import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.text.NodeNames;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,9 +25,17 @@ public final class ClusterViews {
     private final Membership membership;
     private final Peers peers;
     private final Supplier<MoveStatus> move;
+    private final RangeTransfer transfer;
     private final Clock clock;
 
-    ClusterViews(KvorumConfig config, Membership membership, Peers peers, Supplier<MoveStatus> move, Clock clock) {
+    ClusterViews(
+            KvorumConfig config,
+            Membership membership,
+            Peers peers,
+            Supplier<MoveStatus> move,
+            RangeTransfer transfer,
+            Clock clock) {
+        this.transfer = transfer;
         this.move = move;
         this.config = config;
         this.membership = membership;
@@ -42,7 +51,8 @@ public final class ClusterViews {
                 views(topology.members()),
                 views(topology.joining()),
                 membership.layout(),
-                move.get());
+                move.get(),
+                List.copyOf(transfer.awaited()));
     }
 
     private List<MemberView> views(List<Member> nodes) {

@@ -132,7 +132,7 @@ public final class CoordinatorService {
                 new Moves.Host(settings.self(), config.quorum().isNGiven(), members, transfer, pulls),
                 movePorts,
                 replication);
-        views = new ClusterViews(config, members.membership(), peers(), moves::status, ports.clock());
+        views = new ClusterViews(config, members.membership(), peers(), moves::status, transfer, ports.clock());
         Placement placement =
                 new Placement(starting.quorum().n(), config.cluster().vnodes());
         VoterMonitor.Host voter =
@@ -153,8 +153,8 @@ public final class CoordinatorService {
                 List.of(transfer, members, formerReplicas, repair, purges, oldFiles, moves, paxos, watches(), health);
         listenTo(members, movePorts);
 
-        cluster.addTo(clusterHandlers, replication, paxos.voters(), views);
-        movePorts.addTo(clusterHandlers, moves, replication, views::current);
+        cluster.addTo(clusterHandlers, replication, paxos.voters(), moves, views);
+        movePorts.addTo(clusterHandlers, moves, members.membership(), replication, views::current);
         voters.addTo(clusterHandlers, paxos);
         watches.addTo(clusterHandlers);
         new HomeService(paxos, repair, peers(), storage).addTo(clusterHandlers);

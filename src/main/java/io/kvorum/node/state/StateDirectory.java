@@ -34,6 +34,11 @@ public final class StateDirectory {
         this.salvage = salvage;
     }
 
+    /** The free space on the directory's disk. */
+    long usableBytes() throws IOException {
+        return disk.usableBytes();
+    }
+
     /**
      * Reads a file. Returns empty if it is missing, or if it is damaged and the node may continue without it.
      *

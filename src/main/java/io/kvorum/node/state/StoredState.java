@@ -1,5 +1,6 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
@@ -9,6 +10,7 @@ import io.kvorum.cluster.VoterState;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.storage.StorageService;
 import io.kvorum.port.Entropy;
+import io.kvorum.storage.EngineType;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param levels the protocol levels that this node supports and uses, and those that it knows of other nodes
  * @param isEmpty whether the store holds no records
  * @param lostRecords whether recovery had to leave records out
+ * @param room the capacity that the node reports if it asks to join; null if it has records already
  */
 public record StoredState(
         StateDirectory directory,
@@ -31,7 +34,8 @@ public record StoredState(
         Incarnations incarnations,
         Levels levels,
         boolean isEmpty,
-        boolean lostRecords) {
+        boolean lostRecords,
+        Applicant.Room room) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
 
     /**
@@ -51,7 +55,15 @@ public record StoredState(
                 countStart(directory, entropy),
                 readLevels(directory, config, recovered.build().highest().number(), recovered.level()),
                 recovered.isEmpty(),
-                recovered.lostRecords());
+                recovered.lostRecords(),
+                recovered.isEmpty() ? room(directory, config, recovered) : null);
+    }
+
+    private static Applicant.Room room(StateDirectory directory, KvorumConfig config, StorageService recovered)
+            throws IOException {
+        return config.storage().engine() == EngineType.DISK
+                ? new Applicant.Room(true, directory.usableBytes())
+                : new Applicant.Room(false, recovered.recordMemoryLimit());
     }
 
     /**

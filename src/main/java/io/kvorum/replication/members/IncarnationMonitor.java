@@ -393,8 +393,8 @@ public final class IncarnationMonitor implements TopologyListener {
                 .count();
         int w = topology.layout().quorumOr(configured).w();
         // A node without ranges hears from each range's possible holders before it serves that range, so a lost zone
-        // need not block it.
-        long mayMiss = readGate.holdsNothing() ? Math.max(w - 1, (others - 1) / 2) : w - 1;
+        // need not block it. A joining node has no ranges either.
+        long mayMiss = readGate.holdsNothing() || topology.hasApplied(self) ? Math.max(w - 1, (others - 1) / 2) : w - 1;
         // All other members except as many as a write may miss, and more than can have lost their disks together with
         // this node.
         long enough = Math.min(others, Math.max(1, Math.max(w - 1, others - mayMiss)));

@@ -24,7 +24,6 @@ import java.util.function.UnaryOperator;
  */
 public final class Membership {
     private final QuorumSpec configured;
-    private final int vnodes;
     private final TopologyStore store;
     private final List<TopologyListener> listeners = new ArrayList<>();
     private final Queue<Change> waiting = new ArrayDeque<>();
@@ -46,7 +45,6 @@ public final class Membership {
      */
     public Membership(Topology initial, QuorumSpec configured, int vnodes, TopologyStore store) {
         this.configured = configured;
-        this.vnodes = vnodes;
         this.store = store;
         this.topology = initial;
         this.layout = Layout.of(initial, configured, vnodes);
@@ -145,7 +143,7 @@ public final class Membership {
 
     private Topology inForce(Topology next) {
         Ring before = ring();
-        layout = Layout.of(next, configured, vnodes);
+        layout = layout.followedBy(next, configured);
         topology = next;
         Ring now = ring();
         RuntimeException broken = null;

@@ -18,6 +18,9 @@ import java.util.Objects;
  *     drop their old records
  */
 public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List<String> members) {
+    /** The request that specifies nothing. */
+    static final LayoutRequest NONE = new LayoutRequest(null, null, null, null, null);
+
     /**
      * Translates the request into a change of the given cluster.
      *
@@ -51,7 +54,12 @@ public record LayoutRequest(Integer n, Integer w, Integer r, Boolean zones, List
     boolean touches(LayoutChange change) {
         return (namesQuorum() && change.quorum() != null)
                 || (zones != null && change.zones() != null)
-                || (members != null && members.stream().anyMatch(change.leaving()::contains));
+                || keepsLeaverOf(change);
+    }
+
+    /** Whether this request names a member that the given change removes. */
+    boolean keepsLeaverOf(LayoutChange change) {
+        return members != null && members.stream().anyMatch(change.leaving()::contains);
     }
 
     private boolean namesQuorum() {

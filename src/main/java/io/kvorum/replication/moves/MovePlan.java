@@ -9,14 +9,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A move's effect on each node, estimated from what the nodes hold now.
  *
  * @param from the current layout
  * @param to the layout that the move leads to. It has the same members and quorums if nothing is to change
- * @param nodes the members of both layouts
+ * @param nodes the members of both layouts that have reported their status
  */
 public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
     private static final double MIB = 1 << 20;
@@ -67,15 +69,12 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
     /**
      * Estimates the move from one layout to another.
      *
-     * @param statuses the statuses of all nodes of both layouts, by id
+     * @param statuses the statuses of those nodes of both layouts that responded, by id
      */
     static MovePlan of(Layout from, Layout to, Map<String, NodeStatus> statuses) {
         Ring present = from.ring();
-        List<NodeStatus> holders = present.nodes().stream().map(statuses::get).toList();
-        double copies = Math.min(from.spec().n(), holders.size());
-        double allKeysOnDisk = holders.stream().mapToDouble(MovePlan::usedBytes).sum() / copies;
-        double allKeysInMemory =
-                holders.stream().mapToDouble(MovePlan::uncompressedBytes).sum() / copies;
+        double allKeysOnDisk = bytesOfAllKeys(present, statuses, true);
+        double allKeysInMemory = bytesOfAllKeys(present, statuses, false);
         List<NodePlan> nodes = new ArrayList<>();
         new TreeMap<>(statuses).forEach((id, status) -> {
             KeyRanges before = present.rangesOf(id);
@@ -95,6 +94,20 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return new MovePlan(from, to, List.copyOf(nodes));
     }
 
+    /** Estimates the size of one copy of all keys, from the members that have reported their status. */
+    static double bytesOfAllKeys(Ring ring, Map<String, NodeStatus> statuses, boolean isOnDisk) {
+        List<String> holders =
+                ring.nodes().stream().filter(statuses::containsKey).toList();
+        double copies = holders.size() == ring.nodes().size()
+                ? Math.min(ring.placement().n(), holders.size())
+                : holders.stream().mapToDouble(id -> ring.rangesOf(id).share()).sum();
+        return holders.stream()
+                        .map(statuses::get)
+                        .mapToDouble(status -> isOnDisk ? usedBytes(status) : uncompressedBytes(status))
+                        .sum()
+                / copies;
+    }
+
     private static long usedBytes(NodeStatus status) {
         return status.hasRecordsOnDisk()
                 ? status.storage().tableBytes()
@@ -105,8 +118,24 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
         return status.hasRecordsOnDisk() ? status.storage().recordBytes() : usedBytes(status);
     }
 
-    private static String mib(long bytes) {
+    static String mib(long bytes) {
         return String.format(Locale.ROOT, "%.1f MiB", bytes / MIB);
+    }
+
+    /** The members of both layouts that have not reported their status, sorted. */
+    List<String> silent() {
+        Set<String> silent = new TreeSet<>(from.ring().nodes());
+        silent.addAll(to.ring().nodes());
+        nodes.forEach(node -> silent.remove(node.id()));
+        return List.copyOf(silent);
+    }
+
+    /** Whether the move can run without these nodes. It never can without a joining node. */
+    boolean canDoWithout(List<String> absent) {
+        return absent.isEmpty()
+                || (from.ring().nodes().containsAll(absent)
+                        && MoveQuorums.canMoveFrom(from, absent)
+                        && MoveQuorums.canMoveTo(to, absent));
     }
 
     /** The fraction of the next layout's copies that are new, from 0 to 1. */

@@ -10,6 +10,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
 import io.kvorum.replication.paxos.voters.LayoutProposer.Reports;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.text.ListFormat;
@@ -26,17 +27,21 @@ import java.util.stream.Stream;
 /**
  * Decides the next step of a layout change. The planner is pure logic, and has no side effects.
  *
- * @param present the current N, W and R
+ * @param present the current layout
  * @param takesNewcomersQuorum whether a lone member has no configured N, and therefore waits for as many nodes as the
  *     newcomers expect
  * @param reachable whether the last call to a node succeeded
+ * @param overdue whether a node has been down for so long that a move should not wait for it
+ * @param allowsAbsence whether the cluster's level lets a move go on without members
  */
 record MovePlanner(
         Topology topology,
-        QuorumSpec present,
+        Layout present,
         boolean takesNewcomersQuorum,
         Reports reports,
-        Predicate<String> reachable) {
+        Predicate<String> reachable,
+        Predicate<String> overdue,
+        boolean allowsAbsence) {
     /** The name of the fact, in a refusal, that says how many nodes are missing. */
     private static final String LACKING = "lacking";
 
@@ -88,15 +93,43 @@ record MovePlanner(
                 || !move.members().ids().stream().allMatch(topology::isNode)) {
             return new Elect(layout.calledOff());
         }
+        List<String> absent = present.nodes().stream()
+                .filter(id -> layout.absent().contains(id) || overdue.test(id))
+                .toList();
+        if (absent.size() > layout.absent().size()) {
+            return new Elect(canDoWithout(absent, move) ? layout.continuedWithout(absent) : layout.calledOff());
+        }
         List<String> copying = move.members().ids().stream()
-                .filter(id -> copyOf(id) != Readiness.Copy.DONE)
+                .filter(id -> !absent.contains(id) && copyOf(id) != Readiness.Copy.DONE)
                 .toList();
         if (!copying.isEmpty()) {
-            return new Wait("Waiting for " + ListFormat.format(copying) + " to finish copying keys", copying);
+            return awaitingCopies(copying, absent);
         }
         LayoutChange wanted = layout.wanted();
         return new Elect(layout.switched(
                 wanted == null || wanted.isMetBy(topology.adopt(layout.switched(null))) ? null : wanted));
+    }
+
+    private Wait awaitingCopies(List<String> copying, List<String> absent) {
+        List<String> down = present.nodes().stream()
+                .filter(id -> !absent.contains(id) && !reachable.test(id))
+                .toList();
+        return new Wait(
+                "Waiting for " + ListFormat.format(copying) + " to finish copying keys"
+                        + (down.isEmpty() ? "" : ", and up to a minute for " + ListFormat.format(down) + " to respond")
+                        + (absent.isEmpty() ? "" : ". The move goes on without " + ListFormat.format(absent)),
+                Stream.concat(copying.stream(), down.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    /** Whether the move can go on without these nodes. It never can without a joining node. */
+    private boolean canDoWithout(List<String> absent, Move move) {
+        return allowsAbsence
+                && absent.stream().allMatch(topology::isMember)
+                && MoveQuorums.canMoveFrom(present, absent)
+                && MoveQuorums.canMoveTo(present.after(move), absent);
     }
 
     /** Whether a node has refused records of the current move for lack of space. */
@@ -143,31 +176,60 @@ record MovePlanner(
 
     private Step towardsBeginning(LayoutChange wantedOrNull) {
         LayoutChange wanted = Objects.requireNonNullElse(wantedOrNull, LayoutChange.NONE);
-        List<String> absent = Stream.concat(
-                        topology.memberIds().stream(), wanted.joining().stream().filter(topology::isJoining))
-                .filter(id -> !canBegin(id))
+        List<String> absent = topology.memberIds().stream()
+                .filter(id -> allowsAbsence && overdue.test(id) && !reachable.test(id))
                 .toList();
-        if (!absent.isEmpty()) {
-            return awaiting(absent);
+        if (!absent.isEmpty() && !MoveQuorums.canMoveFrom(present, absent)) {
+            return lackingQuorum(absent);
         }
-        if (!reports.votersAreMembers() || !reports.votersAreSettled()) {
+        List<String> awaited = Stream.concat(
+                        topology.memberIds().stream(), wanted.joining().stream().filter(topology::isJoining))
+                .filter(id -> !absent.contains(id) && !canBegin(id))
+                .toList();
+        if (!awaited.isEmpty()) {
+            return awaiting(awaited);
+        }
+        if (!reports.votersAreMembers() || !haveVotesExcept(absent)) {
             return new Wait("The cluster is still applying the last membership change", List.of());
         }
         List<Member> joining = topology.joining().stream()
                 .filter(node -> canBegin(node.id()) && !wanted.leaving().contains(node.id()))
                 .toList();
         QuorumSpec quorum = wanted.quorum() == null && takesNewcomersQuorum
-                ? newcomersQuorum(topology, topology.joining(), present)
+                ? newcomersQuorum(topology, topology.joining(), present.spec())
                 : wanted.quorum();
         try {
-            Move move = move(topology, wanted.withQuorum(quorum), joining, present);
-            return changesAnything(move)
-                    ? new Begin(topology.layout().begun(move, wantedOrNull))
-                    : awaiting(topology.joining().stream().map(Member::id).toList());
+            Move move = move(topology, wanted.withQuorum(quorum), joining, present.spec());
+            if (!changesAnything(move)) {
+                return awaiting(topology.joining().stream().map(Member::id).toList());
+            }
+            return absent.isEmpty() || canDoWithout(absent, move)
+                    ? new Begin(topology.layout().begun(move, wantedOrNull, absent))
+                    : lackingQuorum(absent);
         } catch (KvorumException impossible) {
             return new Wait(impossible.getMessage(), List.of(), (Integer)
                     impossible.facts().getOrDefault(LACKING, 0));
         }
+    }
+
+    /** Whether the members that are to deliver keys have all their reserved keys. */
+    private boolean haveVotesExcept(List<String> absent) {
+        return reports.votersAreSettled()
+                || (!absent.isEmpty()
+                        && topology.memberIds().stream()
+                                .allMatch(id -> absent.contains(id)
+                                        || reports.withVotes().contains(id)));
+    }
+
+    private static Wait lackingQuorum(List<String> absent) {
+        return new Wait(needs(absent), absent);
+    }
+
+    /** Explains that a move is impossible without these members, which are down. */
+    static String needs(List<String> absent) {
+        return "The layout change cannot run without " + ListFormat.format(absent)
+                + ", because too few members or replicas of some keys would be left. Start any node that is down, or"
+                + " remove it with \"kvorum cluster leave\"";
     }
 
     private static Wait awaiting(List<String> absent) {

@@ -17,6 +17,7 @@ import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -28,6 +29,7 @@ final class OperatorRequests {
     private final FitCheck fit;
     private final MovePorts ports;
     private final ReplicationPorts time;
+    private final BooleanSupplier hasIndependentRanges;
     private Pending pending;
 
     /**
@@ -38,7 +40,14 @@ final class OperatorRequests {
      */
     private record Pending(Function<Topology, ElectedLayout> step, Promise<Void> done) {}
 
-    OperatorRequests(Membership membership, FitCheck fit, MovePorts ports, ReplicationPorts time) {
+    /** @param hasIndependentRanges whether the cluster has reached level 7 */
+    OperatorRequests(
+            Membership membership,
+            FitCheck fit,
+            MovePorts ports,
+            ReplicationPorts time,
+            BooleanSupplier hasIndependentRanges) {
+        this.hasIndependentRanges = hasIndependentRanges;
         this.membership = membership;
         this.fit = fit;
         this.ports = ports;
@@ -55,31 +64,92 @@ final class OperatorRequests {
                 .map(id -> topology.lastKnown(id).orElseThrow())
                 .toList();
         Topology applied = withApplicants(topology, returning);
-        List<Member> joining = applied.joining().stream()
-                .filter(node -> change.joining().contains(node.id())
-                        || (request.members() == null && ports.reachable(node.id())))
-                .toList();
-        LayoutChange planned = change.quorum() == null && takesNewcomersQuorum
-                ? change.withQuorum(MovePlanner.newcomersQuorum(applied, joining, present))
-                : change;
+        LayoutChange all =
+                isCompatible(applied, request, change) ? outstanding(applied).and(change) : change;
+        List<Member> joining = newcomers(applied, all);
+        LayoutChange planned = all.quorum() == null && takesNewcomersQuorum
+                ? all.withQuorum(MovePlanner.newcomersQuorum(applied, joining, present))
+                : all;
         Move move = MovePlanner.move(withAssumedZones(applied, topology), planned, joining, present);
         if (change.isMetBy(applied) && !dryRun) {
             requireKept(applied, request);
             return Future.succeededFuture(new MovePlan(membership.layout(), membership.layout(), List.of()));
         }
         return fit.plan(move).compose(plan -> {
+            requireEnoughNodes(plan);
             if (dryRun) {
                 return Future.succeededFuture(plan);
             }
             if (plan.misfit() != null) {
                 throw new KvorumException(FailureCode.MEMBER_CONFLICT, plan.misfit());
             }
-            requireNoOther(applied, change);
+            requireCompatible(applied, request, change);
             return membership
                     .change(current -> withApplicants(current, returning))
-                    .compose(named -> elect(current -> successor(current, change), deadlineNanos))
+                    .compose(named -> elect(current -> successor(current, request, change), deadlineNanos))
                     .map(plan);
         });
+    }
+
+    /** The joining nodes that a move for this change would add. */
+    private List<Member> newcomers(Topology topology, LayoutChange change) {
+        return topology.joining().stream()
+                .filter(node -> change.joining().contains(node.id())
+                        || (!change.leaving().contains(node.id()) && ports.reachable(node.id())))
+                .toList();
+    }
+
+    private void requireEnoughNodes(MovePlan plan) {
+        List<String> silent = plan.silent();
+        if (!silent.isEmpty() && !(hasIndependentRanges.getAsBoolean() && plan.canDoWithout(silent))) {
+            throw new KvorumException(FailureCode.UNAVAILABLE, FitCheck.unanswered(silent), Map.of("nodes", silent));
+        }
+    }
+
+    /** Implements {@link Moves#leave} for a member of a cluster at level 7. */
+    Future<?> leave(String id, long deadlineNanos) {
+        Topology topology = membership.topology();
+        QuorumSpec present = membership.layout().spec();
+        if (topology.members().size() <= present.n()) {
+            // Every member has all keys already, and no move leads to fewer than N members.
+            return membership.leave(id);
+        }
+        LayoutChange change = LayoutChange.removing(List.of(id));
+        return fit.plan(MovePlanner.move(topology, change, List.of(), present)).compose(alone -> {
+            Move move = Departure.needsMove(id, topology, alone) ? moveWithOutstanding(topology, change) : null;
+            return (move == null ? Future.succeededFuture(alone) : fit.plan(move)).compose(plan -> {
+                boolean moves = move != null && Departure.canMove(plan);
+                requireRoom(id, moves ? plan : alone);
+                return moves
+                        ? elect(current -> successor(current, LayoutRequest.NONE, change), deadlineNanos)
+                        : membership.leave(id).mapEmpty();
+            });
+        });
+    }
+
+    /** The move that fulfils this change and those requested earlier; null if there is none. */
+    private Move moveWithOutstanding(Topology topology, LayoutChange change) {
+        if (!isCompatible(topology, LayoutRequest.NONE, change)) {
+            return null;
+        }
+        LayoutChange all = outstanding(topology).and(change);
+        try {
+            return MovePlanner.move(
+                    withAssumedZones(topology, topology),
+                    all,
+                    newcomers(topology, all),
+                    membership.layout().spec());
+        } catch (KvorumException impossible) {
+            return null;
+        }
+    }
+
+    private static void requireRoom(String leaver, MovePlan plan) {
+        if (plan.misfit() != null) {
+            throw new KvorumException(
+                    FailureCode.MEMBER_CONFLICT,
+                    plan.misfit() + ". To remove " + leaver + " anyway, use \"kvorum cluster leave --force\"");
+        }
     }
 
     /**
@@ -103,17 +173,21 @@ final class OperatorRequests {
      * Refuses a request that matches the current layout if another change is about to alter what the request specifies.
      */
     private static void requireKept(Topology topology, LayoutRequest request) {
-        LayoutChange other = Objects.requireNonNullElse(topology.layout().wanted(), LayoutChange.NONE)
-                .leftIn(topology);
-        if (request.touches(other)) {
+        if (request.touches(outstanding(topology))) {
             throw anotherChange();
         }
+    }
+
+    /** What operators have requested, and the cluster does not have yet. */
+    private static LayoutChange outstanding(Topology topology) {
+        return Objects.requireNonNullElse(topology.layout().wanted(), LayoutChange.NONE)
+                .leftIn(topology);
     }
 
     private static KvorumException anotherChange() {
         return new KvorumException(
                 FailureCode.MEMBER_CONFLICT,
-                "Another layout change is in progress. Wait for it to finish (see \"kvorum cluster status\"), or cancel it"
+                "A conflicting layout change is in progress. Wait for it to finish (see \"kvorum cluster status\"), or cancel it"
                         + " with \"kvorum cluster set --cancel\"");
     }
 
@@ -135,22 +209,36 @@ final class OperatorRequests {
         return applied;
     }
 
-    private static ElectedLayout successor(Topology topology, LayoutChange change) {
-        requireNoOther(topology, change);
-        LayoutChange wanted = topology.layout().wanted();
-        boolean isElected = change.isMetBy(topology) || (wanted != null && !wanted.isMetBy(topology));
-        return isElected ? null : topology.layout().wanting(change);
+    /** The layout that requests this change in addition to the outstanding ones; null if it is requested or met. */
+    private ElectedLayout successor(Topology topology, LayoutRequest request, LayoutChange change) {
+        if (change.isMetBy(topology)) {
+            return null;
+        }
+        requireCompatible(topology, request, change);
+        LayoutChange outstanding = outstanding(topology);
+        LayoutChange all = outstanding.and(change);
+        return all.leftIn(topology).equals(outstanding)
+                ? null
+                : topology.layout().wanting(all);
     }
 
-    /** Refuses a change while a different change is in progress. Requesting the same change again is harmless. */
-    private static void requireNoOther(Topology topology, LayoutChange change) {
-        LayoutChange wanted = topology.layout().wanted();
-        if (wanted != null
-                && !wanted.isMetBy(topology)
-                && !change.isMetBy(topology)
-                && !wanted.leftIn(topology).equals(change.leftIn(topology))) {
+    private void requireCompatible(Topology topology, LayoutRequest request, LayoutChange change) {
+        if (!isCompatible(topology, request, change)) {
             throw anotherChange();
         }
+    }
+
+    /**
+     * Whether the change may be added to the outstanding ones. Requesting the same change again is always harmless.
+     * Below level 7, commands that wait would take an addition for a cancellation.
+     */
+    private boolean isCompatible(Topology topology, LayoutRequest request, LayoutChange change) {
+        LayoutChange outstanding = outstanding(topology);
+        return outstanding.equals(LayoutChange.NONE)
+                || outstanding.equals(change.leftIn(topology))
+                || (hasIndependentRanges.getAsBoolean()
+                        && !outstanding.contradicts(change)
+                        && !request.keepsLeaverOf(outstanding));
     }
 
     /** Implements {@link Moves#cancel}. */
@@ -160,10 +248,9 @@ final class OperatorRequests {
                     ElectedLayout layout = topology.layout();
                     ElectedLayout cancelled = layout.cancelled(
                             topology.joining().stream().map(Member::id).toList());
-                    LayoutChange left = Objects.requireNonNullElse(layout.wanted(), LayoutChange.NONE)
-                            .leftIn(topology);
                     boolean isOver = !layout.isMoving()
-                            && left.equals(Objects.requireNonNullElse(cancelled.wanted(), LayoutChange.NONE));
+                            && outstanding(topology)
+                                    .equals(Objects.requireNonNullElse(cancelled.wanted(), LayoutChange.NONE));
                     return isOver ? null : cancelled;
                 },
                 deadlineNanos);

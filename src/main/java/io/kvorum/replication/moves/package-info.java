@@ -9,6 +9,9 @@
  *   <li>The voters elect a list that either switches to the next layout or calls the move off.
  * </ol>
  *
+ * <p>From level 7, the voters can declare members <em>absent</em> from a move, at its beginning or later. Steps 3 and 4
+ * then do without them.
+ *
  * <p>Invariants:
  *
  * <ol>
@@ -20,6 +23,8 @@
  *       writes or learns of the switch.
  *   <li>A joining node holds no records when its move begins, and no record is purged until the move ends, so no
  *       deleted key comes back.
+ *   <li>Without the absent members, every key has a quorum in both layouts. All other next replicas of their keys copy
+ *       these keys, so invariant 3 holds whatever an absent member has when it returns.
  * </ol>
  *
  * <p>{@link io.kvorum.replication.moves.MovePlanner} decides on the next step, and

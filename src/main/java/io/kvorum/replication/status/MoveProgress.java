@@ -30,6 +30,7 @@ public record MoveProgress(String summary, Double copied, List<String> waitsFor,
             return new MoveProgress(beforeMove(layout, move), null, move.waitsFor(), move.detail());
         }
         OptionalDouble mean = layout.next().ring().nodes().stream()
+                .filter(id -> !move.absent().contains(id))
                 .map(id -> statuses.containsKey(id) ? statuses.get(id).copied() : (Double) 0.0)
                 .filter(Objects::nonNull)
                 .mapToDouble(Double::doubleValue)

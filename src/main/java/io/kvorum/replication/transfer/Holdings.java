@@ -62,7 +62,9 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
     /**
      * Translates a node's settled list into the list that it can rely on under the current topology. After a switch,
      * the settled list describes another layout, and only serves as proof that the node has copied its keys: a node
-     * that lost data never settles a list that contains the move.
+     * that lost data never settles a list that contains the move. A member that was absent from the move needs no such
+     * proof, because the other replicas have every acknowledged write. It has merely missed writes, like any node that
+     * was down.
      */
     static Topology sinceSwitch(String self, Topology settled, Topology current) {
         Move last = current.layout().last();
@@ -70,7 +72,10 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
             return settled;
         }
         if (last.members().contains(self)) {
-            return last.equals(settled.layout().next()) && settled.isNode(self)
+            boolean wasAbsent = current.layout().absentFromLast().contains(self)
+                    && settled.isMember(self)
+                    && settled.members().size() > 1;
+            return wasAbsent || (last.equals(settled.layout().next()) && settled.isNode(self))
                     ? current.asOfSwitch(self, settled)
                     : settled.without(self);
         }

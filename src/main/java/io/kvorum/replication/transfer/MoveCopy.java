@@ -8,23 +8,54 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Copies the keys that a move assigns to this node from all their current replicas. A source responds only once the
- * move is on its disk, so it delivers every write that it acknowledged without knowing of the move. Later writes reach
- * a quorum of the next replicas anyway.
+ * Copies the keys that a move assigns to this node from all their current replicas that are not absent. A source
+ * responds only once the move is on its disk, so it delivers every write that it acknowledged without knowing of the
+ * move. Later writes reach a quorum of the next replicas anyway.
  */
 public final class MoveCopy {
+    private final String self;
     private final Move move;
-    private final KeyRanges wanted;
-    private final List<Member> sources;
-    private final TransferRun run;
+    private final RangeTransfer.Ports ports;
+    private final Function<String, Member> member;
+    private final Runnable whenChanged;
+    private final List<Pull> pulls = new ArrayList<>();
+    private KeyRanges wanted = KeyRanges.NONE;
+    /** The absent members for which {@link #pulls} were chosen; null before the first call of {@link #follow}. */
+    private List<String> absent;
+
     private boolean lacksRoom;
+
+    /** The transfer of some key ranges from one source. */
+    public static final class Pull {
+        private final Member source;
+        private final KeyRanges ranges;
+        private final TransferRun run;
+
+        private Pull(Member source, KeyRanges ranges, TransferRun run) {
+            this.source = source;
+            this.ranges = ranges;
+            this.run = run;
+        }
+
+        public Member source() {
+            return source;
+        }
+
+        /** The requested ranges that the source replicates. */
+        public KeyRanges ranges() {
+            return ranges;
+        }
+    }
 
     /**
      * Creates the copy without sending anything.
@@ -33,80 +64,93 @@ public final class MoveCopy {
      * @param whenChanged called when {@link #state} may have changed
      */
     public MoveCopy(
-            String self,
-            Topology topology,
-            Layout layout,
-            RangeTransfer.Ports ports,
-            Function<String, Member> member,
-            Runnable whenChanged) {
-        move = topology.layout().next();
-        wanted = wanted(self, layout);
-        sources = topology.members().stream()
-                .filter(source -> !source.id().equals(self)
-                        && !layout.ring().rangesOf(source.id()).within(wanted).isEmpty())
-                .toList();
-        TransferRequest request = new TransferRequest(self, move.members(), RingMembers.NONE, move.epoch(), wanted);
+            String self, Move move, RangeTransfer.Ports ports, Function<String, Member> member, Runnable whenChanged) {
+        this.self = self;
+        this.move = move;
+        this.member = member;
+        this.whenChanged = whenChanged;
         Function<List<Record>, Future<Void>> merge =
                 records -> ports.merge().apply(records).onFailure(refusal -> {
                     lacksRoom |= ReplicaFailures.isFull(refusal);
                     whenChanged.run();
                 });
-        run = new TransferRun(
-                new TransferRun.Sources(request, sources, sources.size()),
-                new RangeTransfer.Ports(
-                        ports.store(),
-                        ports.source(),
-                        merge,
-                        ports.inheritHorizon(),
-                        ports.renewActor(),
-                        ports.scheduler(),
-                        ports.backoff(),
-                        ports.listener()),
-                member,
-                whenChanged);
+        this.ports = new RangeTransfer.Ports(
+                ports.store(),
+                ports.source(),
+                merge,
+                ports.inheritHorizon(),
+                ports.renewActor(),
+                ports.scheduler(),
+                ports.backoff(),
+                ports.listener());
     }
 
     /**
-     * The ranges to copy. A continuing replica copies too, unless N and W are unchanged: going from five copies to
-     * three could otherwise leave a write on only one.
+     * Starts the copy, or adapts it to members that have become absent since. Whatever has been copied is kept.
+     *
+     * @return the pulls that this call has started
      */
-    private static KeyRanges wanted(String self, Layout layout) {
-        QuorumSpec present = layout.spec();
-        QuorumSpec next = layout.next().spec();
-        KeyRanges all = layout.next().ring().rangesOf(self);
-        return present.n() == next.n() && present.w() == next.w()
-                ? all.minus(layout.ring().rangesOf(self))
-                : all;
+    public List<Pull> follow(Topology topology, Layout layout) {
+        if (topology.layout().absent().equals(absent)) {
+            return List.of();
+        }
+        absent = topology.layout().absent();
+        Predicate<Pull> isFromAbsent = pull -> absent.contains(pull.source.id());
+        pulls.stream().filter(isFromAbsent).forEach(pull -> pull.run.stop());
+        pulls.removeIf(isFromAbsent);
+
+        KeyRanges more = wanted(layout).minus(wanted);
+        wanted = wanted.plus(more);
+        TransferRequest request = new TransferRequest(self, move.members(), RingMembers.NONE, move.epoch(), more);
+        List<Pull> added = new ArrayList<>();
+        for (Member source : topology.members()) {
+            KeyRanges held = layout.ring().rangesOf(source.id()).within(more);
+            if (!held.isEmpty() && !source.id().equals(self) && !absent.contains(source.id())) {
+                TransferRun.Sources one = new TransferRun.Sources(request, List.of(source), 1);
+                added.add(new Pull(source, held, new TransferRun(one, ports, member, whenChanged)));
+            }
+        }
+        pulls.addAll(added);
+        added.forEach(pull -> pull.run.start());
+        return added;
     }
 
-    public void start() {
-        run.start();
+    /**
+     * The ranges to copy. A continuing replica copies too if N or W changes: going from five copies to three could
+     * otherwise leave a write on only one. It also copies the keys that it will share with an absent member, because
+     * that member copies nothing, and yet counts as a replica when it returns.
+     */
+    private KeyRanges wanted(Layout layout) {
+        QuorumSpec present = layout.spec();
+        QuorumSpec next = layout.next().spec();
+        Ring ring = layout.next().ring();
+        KeyRanges ofAbsent =
+                KeyRanges.inAtLeast(1, absent.stream().map(ring::rangesOf).toList());
+        return present.n() == next.n() && present.w() == next.w()
+                ? ring.rangesOf(self).minus(layout.ring().rangesOf(self).minus(ofAbsent))
+                : ring.rangesOf(self);
     }
 
     public void stop() {
-        run.stop();
+        pulls.forEach(pull -> pull.run.stop());
     }
 
     public Move move() {
         return move;
     }
 
-    public List<Member> sources() {
-        return sources;
-    }
-
-    /** The key ranges that are being copied. */
-    public KeyRanges ranges() {
-        return wanted;
+    /** Whether any other node has keys for this one. */
+    public boolean hasSources() {
+        return !pulls.isEmpty();
     }
 
     /** The number of records received so far, from all sources together. */
     public long records() {
-        return run.records();
+        return pulls.stream().mapToLong(pull -> pull.run.records()).sum();
     }
 
     public Readiness.Copy state() {
-        if (run.isReceived()) {
+        if (pulls.stream().allMatch(pull -> pull.run.isReceived())) {
             return Readiness.Copy.DONE;
         }
         return lacksRoom ? Readiness.Copy.NO_ROOM : Readiness.Copy.OPEN;

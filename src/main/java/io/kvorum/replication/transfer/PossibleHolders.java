@@ -20,7 +20,11 @@ import java.util.stream.Stream;
  * that stayed, because adding nodes only ever takes keys away from the existing nodes.
  */
 final class PossibleHolders {
+    /** The possible holders that have not delivered yet, each with the ranges that it may hold. */
     private final Map<String, KeyRanges> silent = new TreeMap<>();
+    /** The possible holders that have delivered, but may lack writes that they acknowledged. */
+    private final Map<String, KeyRanges> incomplete = new TreeMap<>();
+
     private final int mayMiss;
     private KeyRanges given = KeyRanges.NONE;
 
@@ -62,10 +66,29 @@ final class PossibleHolders {
         silent.remove(self);
     }
 
-    /** Notes that a source has delivered everything. Returns the ranges that enough holders have delivered by now. */
-    KeyRanges gave(String node) {
-        given = given.plus(silent.getOrDefault(node, KeyRanges.NONE));
-        silent.remove(node);
-        return given.minus(KeyRanges.inAtLeast(mayMiss + 1, silent.values()));
+    /** Whether a node that has not delivered yet may hold any of these keys. */
+    boolean mayHold(String node, KeyRanges keys) {
+        return !silent.getOrDefault(node, KeyRanges.NONE).within(keys).isEmpty();
+    }
+
+    /**
+     * Notes that a source has delivered all that it has. A source that is only gaining keys counts in full, because the
+     * nodes from which it receives them are possible holders themselves. Two newcomers therefore never wait for each
+     * other.
+     *
+     * @return the ranges that enough holders have delivered by now, and those of which no other holder has more
+     */
+    KeyRanges gave(String node, TransferPage.State state) {
+        KeyRanges held = silent.containsKey(node) ? silent.remove(node) : incomplete.remove(node);
+        if (held != null) {
+            given = given.plus(held);
+            if (state != TransferPage.State.WHOLE && state != TransferPage.State.GAINING) {
+                incomplete.put(node, held);
+            }
+        }
+        List<KeyRanges> missing = Stream.concat(silent.values().stream(), incomplete.values().stream())
+                .toList();
+        KeyRanges awaited = KeyRanges.inAtLeast(mayMiss + 1, missing).within(KeyRanges.inAtLeast(1, silent.values()));
+        return given.minus(awaited);
     }
 }

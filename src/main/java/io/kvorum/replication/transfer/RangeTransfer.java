@@ -19,6 +19,7 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -288,7 +289,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         boolean unreplaced =
                 now.nodes().size() < Math.min(placement.n(), holdings.held().size());
         RingMembers complete = unreplaced ? RingMembers.NONE : holdings.held();
-        KeyRanges wanted = now.rangesOf(settings.self()).minus(placement.rangesOf(settings.self(), complete));
+        KeyRanges wanted = complete.equals(now.members())
+                ? KeyRanges.NONE
+                : now.rangesOf(settings.self()).minus(placement.rangesOf(settings.self(), complete));
         TransferRequest request = new TransferRequest(
                 settings.self(),
                 now.members(),
@@ -329,9 +332,11 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         settle(Holdings.wentLacking(self, base, after) ? settled.without(self) : after);
     }
 
-    private void pull(TransferRequest request, List<Member> sources, KeyRanges wanted, boolean hasLost) {
+    private void pull(TransferRequest request, List<Member> candidates, KeyRanges wanted, boolean hasLost) {
         // A node that lost data was itself one of the W replicas.
         int mayMiss = Math.max(0, w() - (hasLost ? 2 : 1));
+        PossibleHolders holders = new PossibleHolders(settings.self(), current, currentRing.placement(), mayMiss);
+        List<Member> sources = hasLost ? candidates : sourcesOfChange(candidates, holders, wanted);
         int needed = sources.isEmpty() ? 0 : Math.max(1, sources.size() - mayMiss);
         ports.listener()
                 .started(
@@ -339,9 +344,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                         wanted.share(),
                         sources.stream().map(Member::id).toList(),
                         needed);
-        PossibleHolders holders = new PossibleHolders(settings.self(), current, currentRing.placement(), mayMiss);
-        Predicate<String> suffices = source -> {
-            KeyRanges received = holders.gave(source).within(wanted);
+        BiPredicate<String, TransferPage.State> suffices = (source, state) -> {
+            KeyRanges received = holders.gave(source, state).within(wanted);
             readGate.open(received);
             return received.equals(wanted);
         };
@@ -356,6 +360,19 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             run.deferDeparted();
         }
         run.start();
+    }
+
+    /**
+     * Leaves out the members that cannot hold any of the wanted keys. All are asked if no recent change explains why
+     * this node lacks the keys, as when two clusters have merged.
+     */
+    private List<Member> sourcesOfChange(List<Member> candidates, PossibleHolders holders, KeyRanges wanted) {
+        if (current.lastChange() <= Math.max(1, current.settledAt())) {
+            return candidates;
+        }
+        return candidates.stream()
+                .filter(source -> !current.isMember(source.id()) || holders.mayHold(source.id(), wanted))
+                .toList();
     }
 
     /**

@@ -157,7 +157,7 @@ public final class ReadGate {
     public TransferPage.State stateSince(long epoch) {
         State now = state;
         if (now.held != null && now.settled < epoch) {
-            return TransferPage.State.RECEIVING;
+            return now.settled == NEVER ? TransferPage.State.RECEIVING : TransferPage.State.GAINING;
         }
         return now.passedOver.contains(epoch) ? TransferPage.State.PASSED_OVER : TransferPage.State.WHOLE;
     }

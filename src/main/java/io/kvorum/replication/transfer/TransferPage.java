@@ -17,8 +17,13 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
     public enum State {
         /** The source has all those keys, or has handed them over. */
         WHOLE,
-        /** The source is still receiving keys that it lacks. */
+        /** The source is still receiving keys that it lacks, and may have lost writes that it acknowledged. */
         RECEIVING,
+        /**
+         * The source is still receiving keys that it has gained, but has every write that it acknowledged. From level
+         * 7.
+         */
+        GAINING,
         /** Some keys were reassigned before the source had received them, so it never will. */
         PASSED_OVER;
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -33,7 +34,7 @@ final class TransferRun {
     private final Runnable whenReceived;
     private final Sources successors;
 
-    private final Predicate<String> suffices;
+    private final BiPredicate<String, TransferPage.State> suffices;
 
     /** Whether nodes other than the sources may have records that the sources lack. */
     private final boolean othersMayHaveMore;
@@ -87,7 +88,7 @@ final class TransferRun {
      *
      * @param needed how many sources must deliver everything, unless no other source has more
      * @param successors null if no member can stand in for a departed node
-     * @param suffices called for each source that has delivered everything. Returns whether that is enough, even with
+     * @param suffices called for each source that has delivered all that it has. Returns whether that is enough, even with
      *     fewer than {@code needed} sources
      * @param member looks up a node's current address; yields null if the node is no longer a member
      * @param whenReceived called once, when enough sources have delivered
@@ -97,7 +98,7 @@ final class TransferRun {
             List<Member> sources,
             int needed,
             Sources successors,
-            Predicate<String> suffices,
+            BiPredicate<String, TransferPage.State> suffices,
             RangeTransfer.Ports ports,
             Function<String, Member> member,
             Runnable whenReceived) {
@@ -117,7 +118,7 @@ final class TransferRun {
         this.request = sources.request();
         this.needed = sources.needed();
         this.successors = null;
-        this.suffices = node -> false;
+        this.suffices = (node, state) -> false;
         this.ports = ports;
         this.member = member;
         this.whenReceived = whenReceived;
@@ -234,14 +235,15 @@ final class TransferRun {
             failed(
                     pull,
                     new IllegalStateException("Expected " + page.total() + " records, but received " + pull.count));
-        } else if (page.state() == TransferPage.State.RECEIVING) {
+        } else if (page.state() == TransferPage.State.RECEIVING || page.state() == TransferPage.State.GAINING) {
+            sufficed |= !received && suffices.test(pull.lastKnown.id(), page.state());
             pull.receiving = true;
             whenIncomplete.run();
             failed(pull, new IllegalStateException("The source node is itself still receiving data"));
         } else {
+            sufficed |= !received && suffices.test(pull.lastKnown.id(), page.state());
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;
-                sufficed |= !received && suffices.test(pull.lastKnown.id());
             } else {
                 missesSource = true;
                 whenIncomplete.run();

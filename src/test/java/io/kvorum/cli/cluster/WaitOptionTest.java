@@ -6,6 +6,7 @@ import io.kvorum.cli.CliTest;
 import io.kvorum.client.FakeHttpNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +143,75 @@ class WaitOptionTest extends CliTest {
         assertThat(joined.err())
                 .endsWith("after 1 s. The change is still being applied: node4 is not responding."
                         + " Do not stop a node or make another change yet (still_waiting)\n");
+    }
+
+    /** Adds node3, which nobody can reach. */
+    private void addDeadMember() {
+        members.getJsonArray("nodes").add(JsonObject.of("id", "node3", "address", "localhost:1", "reachable", false));
+        List.of("POST /cluster/join", "POST /cluster/leave", "GET /cluster/nodes")
+                .forEach(route -> node.route(route, 200, members));
+    }
+
+    @Test
+    void a_join_does_not_wait_for_a_member_that_is_down() {
+        addDeadMember();
+        other.route("GET /health", 200, health("node4", 4, false));
+
+        Outcome joined = run("cluster", "join", "node4", other.endpoint(), "--wait");
+
+        assertThat(joined.exit()).isZero();
+        assertThat(joined.err()).startsWith("kvorum: node3 is down, and will catch up after a restart\n");
+    }
+
+    @Test
+    void a_leave_gives_up_early_when_all_that_is_left_needs_a_member_that_is_down() {
+        addDeadMember();
+        other.route("GET /health", 200, health("node4", 4, true));
+        other.route(
+                "GET /cluster/nodes",
+                200,
+                JsonObject.of(
+                        "nodes",
+                        JsonArray.of(JsonObject.of("id", "node4", "self", true)),
+                        "receivesFrom",
+                        JsonArray.of("node3")));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait-seconds", "1");
+
+        assertThat(left.exit()).isEqualTo(5);
+        assertThat(left.err())
+                .contains("node3 is down; node4 is receiving keys (7 so far) and needs node3")
+                .contains("The change cannot finish while node3 is down");
+    }
+
+    @Test
+    void a_leave_that_runs_as_a_move_waits_for_the_switch_even_if_another_change_is_added() {
+        other.route("GET /health", 200, health("node4", 4, false));
+        addDeadMember();
+        node.route("POST /cluster/leave", 200, members.copy().put("leaving", JsonArray.of("node5")));
+        JsonObject after =
+                JsonObject.of("n", 3, "w", 2, "r", 2, "zones", false, "members", members.getJsonArray("nodes"));
+        JsonObject before = after.copy();
+        before.getJsonArray("members").add(JsonObject.of("id", "node5", "address", "localhost:1"));
+        JsonObject waiting = JsonObject.of("epoch", 4, "version", 1, "present", before)
+                .put("wanted", JsonObject.of("leaving", JsonArray.of("node5", "node6")))
+                .put("waiting", JsonObject.of("detail", "Waiting for node4"));
+        node.routeInTurn(
+                "GET /cluster/layout", waiting, waiting, JsonObject.of("epoch", 4, "version", 3, "present", after));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait");
+
+        assertThat(left.exit()).isZero();
+        assertThat(left.err())
+                .contains("node5 will leave once", "Waiting for node4", "node3 is down")
+                .endsWith("You can now stop node5\n");
+    }
+
+    @Test
+    void a_forced_leave_says_so_to_the_node() {
+        run("cluster", "leave", "node5", "--force").succeeded();
+
+        assertThat(node.lastRequest()).isEqualTo(JsonObject.of("id", "node5", "force", true));
     }
 
     @Test

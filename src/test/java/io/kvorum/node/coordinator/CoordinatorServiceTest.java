@@ -52,7 +52,7 @@ class CoordinatorServiceTest {
         @Override
         public <A> Future<A> ask(String address, BusMessage<A> question, long timeoutMillis) {
             if (question instanceof RenewActor) {
-                assertThat(view.readGate().stateSince(2)).isEqualTo(TransferPage.State.RECEIVING);
+                assertThat(view.readGate().stateSince(2)).isEqualTo(TransferPage.State.GAINING);
                 seenAtTheGate.add(view.topology());
             }
             return Future.succeededFuture();
@@ -104,7 +104,7 @@ class CoordinatorServiceTest {
         CoordinatorService service = started(both);
         assertThat(view.topology()).isEqualTo(both);
 
-        service.clusterHandlers().answer(new Leave("node2"));
+        service.clusterHandlers().answer(new Leave("node2", true));
 
         assertThat(seenAtTheGate).containsExactly(both);
         assertThat(view.topology().memberIds()).containsExactly("node1");

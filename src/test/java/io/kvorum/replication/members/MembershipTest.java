@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.ring.Ring;
 import io.kvorum.testing.Rings;
+import io.kvorum.testing.Topologies;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
@@ -203,5 +206,20 @@ class MembershipTest {
         saves.get(1).complete();
 
         assertThat(next.succeeded()).isTrue();
+    }
+
+    @Test
+    void a_change_of_attributes_builds_no_ring() {
+        Membership kept =
+                new Membership(Topologies.founded("abc"), Rings.USUAL, 20, topology -> Future.succeededFuture());
+        Ring before = kept.ring();
+
+        kept.describe("a", Map.of("tls", "yes"));
+        assertThat(kept.ring().tokens()).isSameAs(before.tokens());
+        assertThat(kept.ring().replicas("key")).isEqualTo(before.replicas("key"));
+        assertThat(kept.ring().epoch()).isEqualTo(2);
+
+        kept.leave("c");
+        assertThat(kept.ring().nodes()).containsExactly("a", "b");
     }
 }

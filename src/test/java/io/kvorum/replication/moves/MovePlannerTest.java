@@ -16,6 +16,7 @@ import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Readiness.Copy;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.MovePlanner.Begin;
 import io.kvorum.replication.moves.MovePlanner.Elect;
 import io.kvorum.replication.moves.MovePlanner.Step;
@@ -39,6 +40,9 @@ class MovePlannerTest {
     private boolean takesNewcomersQuorum = true;
     private boolean votersAreSettled = true;
     private boolean hasNewMark;
+    private boolean allowsAbsence = true;
+    private final Set<String> overdue = new TreeSet<>();
+    private final Set<String> withVotes = new TreeSet<>();
 
     /** Every node has reported that it is ready and has copied, but for the unusual ones. */
     private MovePlanner planner(Topology topology) {
@@ -48,10 +52,12 @@ class MovePlannerTest {
                         id, new Readiness(topology.layout().version(), topology.lastChange(), Copy.DONE)));
         return new MovePlanner(
                 topology,
-                present,
+                Layout.of(topology, present, 20),
                 takesNewcomersQuorum,
-                new Reports(true, votersAreSettled, hasNewMark, said),
-                id -> !down.contains(id));
+                new Reports(true, votersAreSettled, hasNewMark, said, withVotes),
+                id -> !down.contains(id),
+                overdue::contains,
+                allowsAbsence);
     }
 
     private Step next(Topology topology) {
@@ -88,6 +94,60 @@ class MovePlannerTest {
         down.add("a");
         unusual.put("c", new Readiness(0, 0, Copy.OPEN));
         assertThat(waited(waiting).nodes()).isEqualTo(ids("ac"));
+    }
+
+    private void die(String nodes) {
+        down.addAll(ids(nodes));
+        overdue.addAll(ids(nodes));
+    }
+
+    @Test
+    void a_move_begins_without_a_dead_member_from_level_7_once_the_others_have_their_votes() {
+        die("c");
+        votersAreSettled = false;
+        assertThat(waited(waiting).detail()).contains("still applying the last membership change");
+
+        withVotes.addAll(ids("ab"));
+        assertThat(((Begin) next(waiting)).successor().absent()).containsExactly("c");
+
+        allowsAbsence = false;
+        assertThat(waited(waiting).nodes()).containsExactly("c");
+    }
+
+    @Test
+    void no_move_begins_without_members_that_a_quorum_of_either_layout_needs() {
+        Topology five = founded("abcde");
+        die("e");
+        assertThat(waited(wanting(five, LayoutChange.NONE.withQuorum(new QuorumSpec(3, 3, 1))))
+                        .detail())
+                .contains("cannot run without e");
+
+        Topology toFiveCopies = wanting(five, LayoutChange.NONE.withQuorum(QuorumSpec.majoritiesOf(5)));
+        present = new QuorumSpec(3, 1, 1);
+        assertThat(waited(toFiveCopies).nodes())
+                .as("e may have the only copy of a write")
+                .containsExactly("e");
+
+        present = Rings.USUAL;
+        assertThat(begun(toFiveCopies).quorum().n()).isEqualTo(5);
+        die("d");
+        assertThat(waited(toFiveCopies).nodes()).containsExactly("d", "e");
+    }
+
+    @Test
+    void a_move_goes_on_without_a_member_that_dies_but_not_without_a_newcomer_or_a_quorum() {
+        unusual.put("c", Readiness.NONE);
+        die("c");
+        assertThat(next(moving)).isEqualTo(new Elect(moving.layout().continuedWithout(ids("c"))));
+
+        Topology without = moving.adopt(moving.layout().continuedWithout(ids("c")));
+        assertThat(((Elect) next(without)).successor().absentFromLast()).containsExactly("c");
+
+        die("b");
+        assertThat(next(without)).isEqualTo(new Elect(without.layout().calledOff()));
+        overdue.clear();
+        die("d");
+        assertThat(next(moving)).isEqualTo(new Elect(moving.layout().calledOff()));
     }
 
     @Test

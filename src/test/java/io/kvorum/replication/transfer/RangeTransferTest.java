@@ -272,7 +272,7 @@ class RangeTransferTest {
         joining();
         long before = Topology.initial(List.of(NODE4)).epoch();
         assertThat(readGate.stateSince(before)).isEqualTo(State.WHOLE);
-        assertThat(readGate.stateSince(before + 1)).isEqualTo(State.RECEIVING);
+        assertThat(readGate.stateSince(before + 1)).isEqualTo(State.GAINING);
     }
 
     @Test
@@ -299,7 +299,7 @@ class RangeTransferTest {
         Topology came = left.join(new Member("node5", "localhost:5"));
         transfer.changed(came, ring(left), ring(came));
         assertThat(readGate.stateSince(four.epoch())).isEqualTo(State.WHOLE);
-        assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.RECEIVING);
+        assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.GAINING);
         // Those of the run that the second change ended are among them.
         List.copyOf(calls).forEach(call -> call.promise().complete(new TransferPage(List.of(), null, 0, State.WHOLE)));
 
@@ -561,7 +561,7 @@ class RangeTransferTest {
         assertThat(events).containsExactly("started [node1, node2] needed 1");
         assertThat(call("node2").request().held().ids()).isEmpty();
         assertThat(readGate.refusal("any")).isNull();
-        assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.RECEIVING);
+        assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.GAINING);
         assertThat(saved).isEmpty();
         end("node2", RECORD);
         assertThat(merged).containsExactly(RECORD);

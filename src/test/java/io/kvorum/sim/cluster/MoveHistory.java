@@ -27,6 +27,7 @@ public final class MoveHistory {
     private BiConsumer<Moment, SimNode> listener = (moment, node) -> {};
     private Topology newest = Topology.NONE;
     private long electionCalls;
+    private boolean hasDeaths;
 
     /** The moments of a move that faults and requests aim at. */
     public enum Moment {
@@ -77,6 +78,15 @@ public final class MoveHistory {
                 && node.process().isUp()
                 && node.process().coordinator() != null
                 && !retired.contains(node.id());
+    }
+
+    /** While members may stay dead, clients keep to the default quorums. */
+    public void expectDeaths(boolean expected) {
+        hasDeaths = expected;
+    }
+
+    public boolean hasDeaths() {
+        return hasDeaths;
     }
 
     public void retire(SimNode node) {
@@ -149,6 +159,9 @@ public final class MoveHistory {
             return;
         }
         coverage.count("move switched");
+        if (!after.absentFromLast().isEmpty()) {
+            coverage.count("switched without a dead member");
+        }
         QuorumSpec from = before.quorumOr(cluster.settings().spec());
         QuorumSpec to = after.quorumOr(from);
         if (!from.equals(to)) {

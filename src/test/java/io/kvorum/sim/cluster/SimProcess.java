@@ -215,7 +215,7 @@ public final class SimProcess {
         return ports.bus()
                 .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
                 .map(stats -> new NodeStatus(
-                        NodeStatus.UP,
+                        isReceiving() ? NodeStatus.RECEIVING : NodeStatus.UP,
                         null,
                         null,
                         topology().epoch(),

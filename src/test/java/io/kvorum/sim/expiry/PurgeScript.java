@@ -115,7 +115,8 @@ final class PurgeScript {
 
     /** Removes a member, which keeps running. */
     void remove(SimNode node) {
-        assertThat(ask(node, new CoordinatorMessages.Leave(node.id())).cause()).isNull();
+        assertThat(ask(node, new CoordinatorMessages.Leave(node.id(), true)).cause())
+                .isNull();
         start();
     }
 

@@ -355,7 +355,7 @@ class RollbackSchedulesTest {
         script.pass(3);
         script.cluster.nodes().get(3).start();
         script.pass(10);
-        script.ask(script.a, new CoordinatorMessages.Leave(script.c.id()));
+        script.ask(script.a, new CoordinatorMessages.Leave(script.c.id(), true));
         script.pass(400);
         script.b.start();
         script.within(60, "the node asks its operator", script.b::awaitsOperator);

@@ -159,7 +159,7 @@ public final class MemberScript {
     }
 
     public void leave(int at, int... who) {
-        ids(who).forEach(id -> must(at, new CoordinatorMessages.Leave(id)));
+        ids(who).forEach(id -> must(at, new CoordinatorMessages.Leave(id, true)));
     }
 
     String confirm(int at) {

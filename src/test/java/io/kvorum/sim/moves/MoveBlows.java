@@ -197,7 +197,7 @@ final class MoveBlows {
             cluster.askedToGo(victim.id());
             operator.ask(
                     operator.anyMember(),
-                    new CoordinatorMessages.Leave(victim.id()),
+                    new CoordinatorMessages.Leave(victim.id(), true),
                     done -> countIf(done, "node let go"));
         }
     }

@@ -4,7 +4,6 @@ import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
 import static io.kvorum.sim.moves.MoveClient.WRITTEN;
 import static io.kvorum.sim.moves.MoveScript.cutAround;
 import static io.kvorum.sim.moves.MoveScript.ids;
-import static io.kvorum.sim.moves.MoveScript.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.sim.moves.MoveScript.Stage;
@@ -113,16 +112,13 @@ class MoveFaultSchedulesTest {
     }
 
     @Test
-    void move_does_not_begin_while_a_member_is_down() {
+    void move_does_not_begin_while_a_member_may_be_restarting() {
         script.wish(1, 2, 4);
         script.kill(3);
         script.pass(2_000);
 
         assertThat(script.topology(1).layout().isMoving()).isFalse();
         assertThat(script.status(1).waitsFor()).isEqualTo(ids(3));
-        assertThat(script.set(2, quorum(null, 3, null)))
-                .startsWith("unavailable")
-                .contains("node3");
         script.start(3);
         traffic.assertNothingLostAmong(1, 2, 4);
     }

@@ -37,6 +37,7 @@ public final class MoveLoad {
     private int unfinished;
     private boolean isListing;
     private boolean isIdle;
+    private boolean isPaused;
     private boolean over;
 
     MoveLoad(SimCluster cluster, MoveScenario scenario, Random random) {
@@ -122,7 +123,15 @@ public final class MoveLoad {
         }
     }
 
+    /** While paused, the clients begin no calls. */
+    void pause(boolean paused) {
+        isPaused = paused;
+    }
+
     private void call() {
+        if (isPaused) {
+            return;
+        }
         int draw = random.nextInt(10);
         if (draw < 4 && registers != null) {
             registers.burst();

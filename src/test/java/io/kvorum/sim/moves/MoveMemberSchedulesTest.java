@@ -62,7 +62,8 @@ class MoveMemberSchedulesTest {
             script.release();
             script.reach(Stage.SWITCHED);
         }
-        assertThat(script.command(3, new CoordinatorMessages.Leave("node2"))).isEqualTo("ok");
+        assertThat(script.command(3, new CoordinatorMessages.Leave("node2", true)))
+                .isEqualTo("ok");
         script.release();
 
         traffic.assertNothingLostAmong(1, 4, 5);
@@ -117,7 +118,8 @@ class MoveMemberSchedulesTest {
         }
         script.drop(".* prepare");
         for (String id : ids(3, 4, 5)) {
-            assertThat(script.command(1, new CoordinatorMessages.Leave(id))).isEqualTo("ok");
+            assertThat(script.command(1, new CoordinatorMessages.Leave(id, true)))
+                    .isEqualTo("ok");
         }
         script.release();
         script.until(

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Starts and stops nodes and asks for layouts, as a person does who reads {@code cluster status}. */
 final class MoveOperator {
@@ -34,6 +35,7 @@ final class MoveOperator {
     private final SimCluster cluster;
     private final MoveScenario scenario;
     private final MoveHistory moves;
+    private final MoveDeaths deaths;
     private final Random random;
     private final Set<String> started = new TreeSet<>();
 
@@ -44,7 +46,8 @@ final class MoveOperator {
 
     private int unanswered;
 
-    MoveOperator(SimCluster cluster, MoveScenario scenario, Random random) {
+    MoveOperator(SimCluster cluster, MoveScenario scenario, MoveDeaths deaths, Random random) {
+        this.deaths = deaths;
         this.cluster = cluster;
         this.scenario = scenario;
         this.moves = cluster.moves();
@@ -75,6 +78,10 @@ final class MoveOperator {
             case SHRINK -> shrink(topology);
             case READMIT -> readmit(topology);
             case QUORUM -> changeQuorum(topology);
+            case DEATH -> deaths.strike();
+            case REVIVE -> deaths.revive();
+            case REPLACE -> replace(deaths.deadMembers());
+            case LEAVE -> remove(deaths.spareMembers(), List.of());
             case ZONES -> {
                 boolean on = topology.layout().zones().isEmpty();
                 set(
@@ -87,10 +94,37 @@ final class MoveOperator {
     private void grow(Topology topology) {
         int members = topology.members().size();
         int least = members == 1 ? 2 : 1;
-        int count = Math.min(least + random.nextInt(4 - least), MAX_MEMBERS - members);
+        int count = Math.min(least + random.nextInt(4 - least), scenario.hasDeaths() ? 2 : MAX_MEMBERS - members);
         if (count >= least && unused().size() >= count) {
             List<String> ids = startEmpty(count);
             goal = now -> now.memberIds().containsAll(ids);
+        }
+    }
+
+    private void replace(List<String> dead) {
+        List<SimNode> spare = unused().stream()
+                .filter(node -> dead.stream().anyMatch(id -> deaths.zoneOf(id) == deaths.zoneOf(node.id())))
+                .limit(dead.size())
+                .toList();
+        if (!spare.isEmpty()) {
+            List<String> newcomers = startEmpty(spare);
+            // As in the runbook, the dead are removed once their replacements show in the status.
+            cluster.time().runUntil(() -> newcomers.stream().allMatch(moves.newest()::isNode), TIMEOUT_MILLIS * MILLI);
+            cluster.coverage().count("dead members replaced");
+            remove(dead, newcomers);
+        }
+    }
+
+    /** With faults, {@code cluster leave} could find too few nodes for a move, so the operator then names the members. */
+    private void remove(List<String> leavers, List<String> newcomers) {
+        goal = now ->
+                leavers.stream().noneMatch(now::isMember) && now.memberIds().containsAll(newcomers);
+        if (scenario.isCalm()) {
+            leavers.forEach(id -> insist(new CoordinatorMessages.Leave(id, false), turn));
+        } else {
+            List<String> staying = Stream.concat(deaths.without(leavers).stream(), newcomers.stream())
+                    .toList();
+            set(new LayoutRequest(null, null, null, null, staying), goal);
         }
     }
 
@@ -144,7 +178,10 @@ final class MoveOperator {
 
     /** Starts as many new nodes as there are, up to this number, and yields their ids. */
     List<String> startEmpty(int count) {
-        List<SimNode> nodes = unused().stream().limit(count).toList();
+        return startEmpty(unused().stream().limit(count).toList());
+    }
+
+    private List<String> startEmpty(List<SimNode> nodes) {
         for (SimNode node : nodes) {
             nameMemberToJoin(node);
             start(node);
@@ -165,6 +202,7 @@ final class MoveOperator {
     void nameMemberToJoin(SimNode node) {
         List<String> others = new ArrayList<>(moves.newest().memberIds());
         others.remove(node.id());
+        others.removeIf(deaths::isDead);
         Collections.rotate(others, -random.nextInt(others.size()));
         String member = others.stream()
                 .filter(id -> cluster.node(id).disk().files().containsKey("cluster.json"))
@@ -241,7 +279,7 @@ final class MoveOperator {
     }
 
     SimNode anyMember() {
-        List<String> ids = moves.newest().memberIds();
+        List<String> ids = deaths.without(deaths.deadMembers());
         return cluster.node(ids.get(random.nextInt(ids.size())));
     }
 

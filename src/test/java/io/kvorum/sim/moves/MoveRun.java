@@ -10,6 +10,7 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimProcess;
 import io.kvorum.sim.faults.FaultPlayer;
+import io.kvorum.sim.moves.MoveScenario.Action;
 import io.kvorum.sim.moves.MoveScenario.Step;
 import java.util.List;
 import java.util.Random;
@@ -30,6 +31,7 @@ public final class MoveRun {
     private final SimCluster cluster;
     private final MoveScenario scenario;
     private final MoveHistory moves;
+    private final MoveDeaths deaths;
     private final MoveOperator operator;
     private final MoveBlows blows;
     private final MoveLoad load;
@@ -39,7 +41,8 @@ public final class MoveRun {
         this.cluster = cluster;
         this.scenario = scenario;
         this.moves = cluster.moves();
-        this.operator = new MoveOperator(cluster, scenario, random);
+        this.deaths = new MoveDeaths(cluster, random);
+        this.operator = new MoveOperator(cluster, scenario, deaths, random);
         this.blows = new MoveBlows(cluster, operator, random);
         this.load = new MoveLoad(cluster, scenario, random);
     }
@@ -62,6 +65,7 @@ public final class MoveRun {
         if (scenario.isCalm()) {
             cluster.expectNoFailure();
         }
+        moves.expectDeaths(scenario.hasDeaths());
         blows.spreadLatencies();
         moves.onMoment((moment, node) -> {
             load.burst();
@@ -75,6 +79,8 @@ public final class MoveRun {
             load.watches().end();
         }
         cluster.nodes().forEach(moves::recall);
+        deaths.forget();
+        moves.expectDeaths(false);
         blows.mendAll();
         settle();
     }
@@ -86,7 +92,10 @@ public final class MoveRun {
         cluster.time().run(step.pauseMillis() * MILLI);
         load.wake();
         blows.aim(step.blows());
+        // A request that is under way when its replica dies may fail.
+        load.pause(step.action() == Action.DEATH);
         operator.act(step.action());
+        load.pause(false);
         if (scenario.isCalm()) {
             BooleanSupplier isOver = () -> operator.isDone() && haveAllRecovered();
             // A newcomer that came just after a cancel may wait for others that the cancel has let go.
@@ -156,6 +165,7 @@ public final class MoveRun {
         return cluster.nodes().stream()
                         .allMatch(node -> !node.isRunning() || node.process().coordinator() != null)
                 && newest.memberIds().stream()
+                        .filter(id -> !deaths.isDead(id))
                         .map(cluster::node)
                         .allMatch(node -> node.votes()
                                 && node.process().topology().digest().equals(newest.digest()));

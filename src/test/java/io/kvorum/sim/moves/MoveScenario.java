@@ -73,7 +73,15 @@ public record MoveScenario(
         /** Asks for another N, W and R, and starts the nodes that this needs. */
         QUORUM,
         /** Turns zones on or off. */
-        ZONES
+        ZONES,
+        /** Not the operator's doing: a member or a zone dies, and stays dead. */
+        DEATH,
+        /** Starts new nodes in the zone of the dead members, and removes these. */
+        REPLACE,
+        /** Removes running members, without waiting in between. */
+        LEAVE,
+        /** Starts the dead members on their files. */
+        REVIVE
     }
 
     /** What disturbs a move. */
@@ -104,9 +112,12 @@ public record MoveScenario(
      */
     public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
 
-    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. */
+    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. Every seventh has lasting deaths instead. */
     public static MoveScenario draw(long seed) {
         Random random = new Random(seed * Upgrade.SPREAD);
+        if (seed % 7 == 2) {
+            return withDeaths(random, seed % 3 != 1);
+        }
         boolean isCalm = seed % 3 == 0;
         boolean losesNodes = seed % 3 == 2;
         boolean purges = seed % 4 == 0;
@@ -128,6 +139,26 @@ public record MoveScenario(
             steps.add(new Step(pauseMillis, action, random.nextInt(3) == 0, blows(random, isCalm, losesNodes)));
         }
         return new MoveScenario(settings, isCalm, losesNodes, namesZones, random.nextInt(4) == 0, steps);
+    }
+
+    /** A quarter of these clusters are large. They always use zones, and few tokens keep their rings cheap. */
+    private static MoveScenario withDeaths(Random random, boolean isCalm) {
+        boolean isLarge = random.nextInt(4) == 0;
+        int nodes = oneOf(random, isLarge ? List.of(9, 12) : List.of(3, 4, 5, 6, 6));
+        QuorumSpec spec = QuorumSpec.majoritiesOf(nodes >= 5 && random.nextInt(3) == 0 ? 5 : 3);
+        SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isCalm, false);
+        List<Step> steps = new ArrayList<>(List.of(new Step(0, Action.DEATH, false, List.of())));
+        for (int i = 0; i < 2; i++) {
+            Action action = oneOf(random, List.of(Action.GROW, Action.LEAVE, Action.REPLACE));
+            List<Aimed> faults = isCalm ? List.of() : List.of(aimed(random, Blow.FAULT), aimed(random, Blow.FAULT));
+            steps.add(new Step(random.nextInt(1_000), action, false, faults));
+        }
+        steps.add(new Step(0, Action.REVIVE, false, List.of()));
+        return new MoveScenario(settings, isCalm, false, isLarge || random.nextBoolean(), false, steps);
+    }
+
+    boolean hasDeaths() {
+        return steps.get(0).action() == Action.DEATH;
     }
 
     private static Action anyAction(Random random, boolean namesZones) {
@@ -168,9 +199,14 @@ public record MoveScenario(
                 quorums(losesNodes).stream()
                         .filter(one -> one.n() <= nodes && (one.n() > 1 || nodes == 1))
                         .toList());
+        return settings(random, nodes, MACHINES - nodes, spec, isCalm, purges);
+    }
+
+    private static SimSettings settings(
+            Random random, int nodes, int spare, QuorumSpec spec, boolean isCalm, boolean purges) {
         return new SimSettings(
                 nodes,
-                MACHINES - nodes,
+                spare,
                 spec,
                 random.nextInt(4) == 0 ? ConflictPolicy.SIBLINGS : ConflictPolicy.LWW,
                 oneOf(random, List.of(RepairMode.values())),

@@ -7,6 +7,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VoterState;
 import io.kvorum.config.ConfigLoader;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -14,6 +15,7 @@ import io.kvorum.peer.Wire;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.LayoutRequest;
 import io.kvorum.replication.moves.MoveStatus;
+import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.ring.Ring;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
@@ -23,6 +25,7 @@ import io.kvorum.sim.runtime.SimTime;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
@@ -156,6 +159,15 @@ public final class MoveScript {
 
     public Layout layout(int at) {
         return must(at, new CoordinatorMessages.GetCluster()).layout();
+    }
+
+    /** What the node's disk says of the voters. */
+    VoterState voterState(int at) {
+        try {
+            return VoterCodec.state(node(at).disk().files().get("voters.json"));
+        } catch (MalformedRecordException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Null when the node sees nothing left to do. */

@@ -67,6 +67,7 @@ final class MoveTraffic {
             String key = "cold" + i;
             List<String> replicas = new ArrayList<>(layout.replicas(key));
             Collections.rotate(replicas, i);
+            replicas.removeIf(id -> !script.cluster().node(id).isUp());
             script.plant(key, key, numbers(replicas.subList(0, layout.spec().w())));
             coldKeys.add(key);
         }
@@ -158,6 +159,11 @@ final class MoveTraffic {
     /** The same, and that every request was answered with success. */
     void assertNothingFailedAmong(int... members) {
         assertNothingLostAmong(members);
+        assertNothingFailed();
+    }
+
+    /** Requires that every request so far was answered with success. */
+    void assertNothingFailed() {
         assertThat(failures).isEmpty();
         assertThat(lastAcknowledged).as("writes").isGreaterThan(2);
     }

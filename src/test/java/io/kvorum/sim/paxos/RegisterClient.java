@@ -73,6 +73,9 @@ public final class RegisterClient {
 
     /** Begins a read with {@code r=all}, for the sake of its repair. */
     void readAll(SimNode node, String key) {
+        if (cluster.moves() != null && cluster.moves().hasDeaths()) {
+            return;
+        }
         client.call(
                 node,
                 new CoordinatorMessages.Read(Requests.read(key, QuorumLevel.ALL, client.deadline())),

@@ -13,7 +13,10 @@ import io.kvorum.ring.Placement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The nodes' reports, and the next step for the voter list that those reports allow. Pure logic, without side effects.
@@ -166,8 +169,12 @@ record StatusTally(Report own, Map<String, Report> reports) {
                 && (inForce.nextVoters().isEmpty()
                         || inForce.nextVoters().stream()
                                 .anyMatch(voter -> answers(voter.id()) && reportOf(voter) == null));
+        Set<String> withVotes = inForce.voters().stream()
+                .filter(this::hasReceived)
+                .map(Voter::id)
+                .collect(Collectors.toSet());
         return new LayoutProposer.Reports(
-                isUpToDate() && placesAlike(topology), lists().isSettled(), hasNewMark, readiness);
+                isUpToDate() && placesAlike(topology), lists().isSettled(), hasNewMark, readiness, withVotes);
     }
 
     private boolean placesAlike(Topology topology) {
@@ -183,8 +190,10 @@ record StatusTally(Report own, Map<String, Report> reports) {
      *     so the election is completed even if the members no longer need a change
      * @param topology the current member list
      * @param successor the layout that should follow the topology's layout; null for no change
+     * @param isAbsent see {@link LayoutProposer#isAbsent}
      */
-    VoterList nextList(int n, VoterList accepted, Topology topology, ElectedLayout successor) {
+    VoterList nextList(
+            int n, VoterList accepted, Topology topology, ElectedLayout successor, Predicate<String> isAbsent) {
         ElectedLayout layout = topology.layout();
         VoterList inForce = lists().inForce();
         // A member list that has yet to adopt the voter list's layout would undo a switch.
@@ -199,33 +208,50 @@ record StatusTally(Report own, Map<String, Report> reports) {
             return new VoterList(
                     candidates(own.members()), topology.ringMembers().zones(), kept, List.of());
         }
-        return successor == null || !layout.equals(inForce.layout()) ? accepted : listWith(successor);
+        return successor == null || !layout.equals(inForce.layout()) ? accepted : listWith(successor, isAbsent);
     }
 
     private List<Voter> candidates(List<String> ids) {
         return ids.stream().map(this::candidate).toList();
     }
 
-    private VoterList listWith(ElectedLayout successor) {
+    private VoterList listWith(ElectedLayout successor, Predicate<String> isAbsent) {
         VoterList inForce = lists().inForce();
         ElectedLayout before = inForce.layout();
         if (!Objects.equals(successor.last(), before.last())) {
-            return new VoterList(inForce.nextVoters(), successor.zones(), successor, List.of());
+            // The copy has given every key to a majority without the absent members, so these can vote with what they
+            // have.
+            List<String> absent = successor.absentFromLast().stream()
+                    .filter(successor.last().members()::contains)
+                    .toList();
+            return new VoterList(inForce.nextVoters(), successor.zones(), successor, List.of(), absent);
         }
         List<Voter> next = !successor.isMoving()
                 ? List.of()
                 : before.isMoving()
                         ? inForce.nextVoters()
                         : candidates(successor.next().members().ids());
-        return new VoterList(inForce.voters(), inForce.zones(), successor, next);
+        return new VoterList(inForce.voters(), inForce.zones(), successor, next, absentVoters(isAbsent));
     }
 
-    /** Whether every current voter has reported that it has received its keys. */
+    /** The voters that are down, and are known to have no keys to receive as long as the voters stay the same. */
+    private List<String> absentVoters(Predicate<String> isAbsent) {
+        VoterList inForce = lists().inForce();
+        return (lists().isSettled() ? inForce.ids() : inForce.absent())
+                .stream().filter(isAbsent).toList();
+    }
+
+    /** Whether every current voter has reported that it has received its keys, or is absent with none to receive. */
     boolean allHaveReceived() {
         return !lists().isEmpty()
                 && lists().inForce().voters().stream()
-                        .map(this::reportOf)
-                        .allMatch(report -> report != null && report.rights().isWhole(lists(), lists().last()));
+                        .allMatch(voter ->
+                                hasReceived(voter) || lists().inForce().absent().contains(voter.id()));
+    }
+
+    private boolean hasReceived(Voter voter) {
+        Report report = reportOf(voter);
+        return report != null && report.rights().isWhole(lists(), lists().last());
     }
 
     /**

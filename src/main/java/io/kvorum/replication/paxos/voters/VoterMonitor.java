@@ -296,7 +296,12 @@ public final class VoterMonitor {
         }
         ElectedLayout successor = host.moves().successor(tally.forMoves(host.topology()));
         return tally.lists().inForce().has(tally.own().voter()) || host.moves().isAsked()
-                ? tally.nextList(host.n(), state().acceptorState().accepted(), host.topology(), successor)
+                ? tally.nextList(
+                        host.n(),
+                        state().acceptorState().accepted(),
+                        host.topology(),
+                        successor,
+                        host.moves()::isAbsent)
                 : null;
     }
 

@@ -129,7 +129,8 @@ class StatusTallyTest {
         VotingRights a = whole("a", VoterLists.founded(0, list("a"), entropy));
         VotingRights b = whole("b", VoterLists.founded(0, list("b"), entropy));
         assertThat(a.learn(b.lists(), PLACEMENT, entropy)).isEqualTo(a);
-        assertThat(tally("ab", 0, a, b).nextList(1, null, Topology.NONE, null)).isNull();
+        assertThat(tally("ab", 0, a, b).nextList(1, null, Topology.NONE, null, id -> false))
+                .isNull();
         assertThat(tally("ab", 0, a, b).mayFound(1)).isTrue();
         assertThat(tally("ab", 0, b, a).mayFound(1)).isFalse();
         assertThat(tally("abc", 0, a, b).mayFound(1)).isFalse();
@@ -150,8 +151,9 @@ class StatusTallyTest {
     @Test
     void election_that_may_have_a_result_is_brought_to_an_end() {
         StatusTally tally = tally("abc", 1, whole("a", abc), whole("b", abc));
-        assertThat(tally.nextList(3, null, Topology.NONE, null)).isNull();
-        assertThat(tally.nextList(3, list("abd"), Topology.NONE, null)).isEqualTo(list("abd"));
+        assertThat(tally.nextList(3, null, Topology.NONE, null, id -> false)).isNull();
+        assertThat(tally.nextList(3, list("abd"), Topology.NONE, null, id -> false))
+                .isEqualTo(list("abd"));
     }
 
     @Test

@@ -1,0 +1,50 @@
+package io.kvorum.replication.moves;
+
+import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
+import io.kvorum.replication.moves.MovePlan.NodePlan;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides whether a member that an operator removes leaves by a move, or immediately. Pure logic. */
+final class Departure {
+    private Departure() {}
+
+    /**
+     * Whether requests could fail if the member left immediately. Its successors serve no reads while they receive, so
+     * all other replicas must be in service.
+     */
+    static boolean needsMove(String leaver, Topology topology, MovePlan plan) {
+        return topology.layout().isMoving()
+                || topology.layout().wanted() != null
+                || !topology.joining().isEmpty()
+                || Stream.concat(plan.silent().stream(), busy(plan)).anyMatch(id -> !id.equals(leaver));
+    }
+
+    /**
+     * Whether the planned move can finish. A member that is receiving may be waiting for one that is down, and then
+     * only an immediate removal helps it.
+     */
+    static boolean canMove(MovePlan plan) {
+        List<String> silent = plan.silent();
+        return plan.nodes().stream().noneMatch(Departure::cannotVote)
+                && plan.canDoWithout(
+                        silent.isEmpty()
+                                ? silent
+                                : Stream.concat(silent.stream(), busy(plan)).toList());
+    }
+
+    /** The members that respond, but do not serve all their keys yet. */
+    private static Stream<String> busy(MovePlan plan) {
+        return plan.nodes().stream()
+                .filter(node -> plan.from().ring().members().contains(node.id()))
+                .filter(node -> !NodeStatus.UP.equals(node.status().state()))
+                .map(NodePlan::id);
+    }
+
+    private static boolean cannotVote(NodePlan node) {
+        VotingStatus voting = node.status().voting();
+        return voting != null && VotingStatus.WAITING.equals(voting.state());
+    }
+}

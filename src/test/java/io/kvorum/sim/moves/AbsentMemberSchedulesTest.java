@@ -1,0 +1,247 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveClient.ABSENT;
+import static io.kvorum.sim.moves.MoveClient.FROM_ALL;
+import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
+import static io.kvorum.sim.moves.MoveClient.LINEARIZABLE;
+import static io.kvorum.sim.moves.MoveClient.WRITTEN;
+import static io.kvorum.sim.moves.MoveScript.ids;
+import static io.kvorum.sim.moves.MoveScript.members;
+import static io.kvorum.sim.moves.MoveScript.quorum;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.VoterLists;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Changes of the members while some members are dead, and what these find when they return. */
+@Tag("long")
+class AbsentMemberSchedulesTest {
+    /** By then pings have shown who is down. */
+    private static final long NOTICED_MILLIS = 2_000;
+    /** By then a move would have begun without the dead. */
+    private static final long OVERDUE_MILLIS = 7_000;
+
+    private static MoveTraffic trafficBeside(MoveScript script, int... dead) {
+        script.kill(dead);
+        script.pass(NOTICED_MILLIS);
+        return new MoveTraffic(script);
+    }
+
+    private static String leave(MoveScript script, int leaver) {
+        return script.command(1, new CoordinatorMessages.Leave(ids(leaver).get(0), false));
+    }
+
+    private static void awaitSwitchTo(MoveScript script, int... members) {
+        script.until(
+                "the switch", () -> script.topology(1).memberIds().equals(ids(members)) && script.status(1) == null);
+    }
+
+    private static VoterLists voterLists(MoveScript script, int at) {
+        return script.voterState(at).lists();
+    }
+
+    @Test
+    void two_nodes_join_beside_a_dead_member_and_no_call_fails() {
+        MoveScript script = MoveScript.of(4);
+        MoveTraffic traffic = trafficBeside(script, 4);
+
+        script.start(5, 6);
+        awaitSwitchTo(script, 1, 2, 3, 4, 5, 6);
+
+        assertThat(script.topology(1).layout().absentFromLast()).isEqualTo(ids(4));
+        traffic.assertNothingFailed();
+        script.start(4);
+        traffic.assertNothingLostAmong(1, 2, 3, 4, 5, 6);
+    }
+
+    @Test
+    void dead_zone_is_replaced_as_in_the_runbook_and_no_call_fails() {
+        MoveScript script = MoveScript.ofThreeZones();
+        MoveTraffic traffic = trafficBeside(script, 3, 6);
+
+        script.configure("{\"node\":{\"zone\":\"z3\"}}", 7).start(7);
+        assertThat(leave(script, 3)).isEqualTo("ok");
+        assertThat(leave(script, 6)).isEqualTo("ok");
+
+        traffic.assertNothingFailedAmong(1, 2, 4, 5, 7);
+        assertThat(script.topology(1).layout().last().leaving()).isEqualTo(ids(3, 6));
+    }
+
+    @Test
+    void requests_during_a_move_run_after_it_unless_they_contradict_an_earlier_one() {
+        MoveScript script = MoveScript.of(6);
+        MoveTraffic traffic = new MoveTraffic(script);
+        script.hold(".* transfer");
+        assertThat(script.set(1, members(1, 2, 3, 4, 5))).isEqualTo("ok");
+        script.reach(Stage.BEGUN);
+        long first = script.topology(1).layout().version();
+
+        assertThat(leave(script, 5)).isEqualTo("ok");
+        assertThat(script.set(2, quorum(null, null, 3))).isEqualTo("ok");
+        assertThat(script.set(2, quorum(null, 3, null))).startsWith("member_conflict: A conflicting");
+        assertThat(script.set(2, members(1, 2, 3, 5))).startsWith("member_conflict: A conflicting");
+        assertThat(script.topology(1).layout().next().number()).isLessThanOrEqualTo(first + 1);
+        assertThat(script.topology(1).layout().next().leaving()).isEqualTo(ids(6));
+        script.release();
+
+        traffic.assertNothingFailedAmong(1, 2, 3, 4);
+        assertThat(script.topology(1).layout().last().leaving()).isEqualTo(ids(5));
+        assertThat(script.layout(1).spec()).isEqualTo(new QuorumSpec(3, 2, 3));
+    }
+
+    @Test
+    void write_that_a_leaver_acknowledged_is_on_w_replicas_although_its_successor_is_dead() {
+        MoveScript script = MoveScript.of(4);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        script.plant(key, "v", 2, 4);
+
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        assertThat(script.topology(1).isMember("node4")).as("until the switch").isTrue();
+        awaitSwitchTo(script, 1, 2, 3);
+
+        assertThat(script.holders(key, "v", 1, 2)).containsExactly(1, 2);
+    }
+
+    @Test
+    void member_that_missed_two_moves_serves_and_votes_at_once_while_another_one_is_dead() {
+        MoveScript script = MoveScript.of(4);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        assertThat(script.client().put(1, key, "mine", IF_ABSENT)).isEqualTo(WRITTEN);
+        String mark = script.voterState(3).voter().toString();
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        script.start(5);
+        awaitSwitchTo(script, 1, 2, 3, 4, 5);
+        assertThat(script.set(1, members(1, 2, 3))).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3);
+        script.pass(NOTICED_MILLIS);
+        assertThat(voterLists(script, 1).isSettled()).isTrue();
+
+        script.kill(2, 4, 5);
+        script.drop(".* transfer");
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.voterState(3).voter()).hasToString(mark);
+        assertThat(script.client().get(3, key, LINEARIZABLE)).isEqualTo("mine");
+        assertThat(script.client().put(3, key, "yours", IF_ABSENT)).startsWith("precondition_failed");
+    }
+
+    @Test
+    void cancelled_change_leaves_no_voter_lists_behind_for_a_dead_member() {
+        MoveScript script = MoveScript.of(4);
+        script.kill(4);
+        script.pass(OVERDUE_MILLIS);
+        script.hold(".* transfer");
+        assertThat(script.set(1, members(1, 2, 3))).isEqualTo("ok");
+        script.reach(Stage.BEGUN);
+
+        assertThat(script.cancel(1)).isEqualTo("ok");
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(voterLists(script, 1).lists()).hasSize(1);
+    }
+
+    @Test
+    void move_keeps_its_copy_and_goes_on_when_a_member_dies() {
+        MoveScript script = MoveScript.of(4);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        script.hold(".* transfer");
+        assertThat(script.set(1, members(1, 2, 3))).isEqualTo("ok");
+        script.until("the move", () -> script.topology(1).layout().isMoving());
+        long number = script.topology(1).layout().next().number();
+        script.kill(3);
+        script.release();
+        script.pass(58_000);
+        assertThat(script.status(1).detail()).contains("up to a minute for node3");
+        script.drop(".* (replicate|digests|bucket-digests|fetch)");
+        script.plant(key, "v", 2, 4);
+
+        awaitSwitchTo(script, 1, 2, 3);
+
+        assertThat(script.topology(1).layout().last().number()).isEqualTo(number);
+        assertThat(script.holders(key, "v", 1, 2)).containsExactly(1, 2);
+    }
+
+    @Test
+    void without_quorums_a_move_is_refused_and_a_dead_member_leaves_immediately() {
+        MoveScript script = MoveScript.of(5);
+        script.kill(4, 5);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.set(1, members(1, 2, 3))).startsWith("unavailable").contains("node4 and node5");
+        assertThat(leave(script, 5)).isEqualTo("ok");
+        assertThat(script.topology(1).memberIds()).isEqualTo(ids(1, 2, 3, 4));
+    }
+
+    @Test
+    void below_level_7_a_move_needs_all_members() {
+        MoveScript script =
+                new MoveScript(4).configure("{\"cluster\":{\"maxLevel\":6}}").found();
+        script.kill(4);
+        script.pass(OVERDUE_MILLIS);
+
+        assertThat(script.set(1, members(1, 2, 3))).startsWith("unavailable").contains("node4");
+        script.start(5);
+        assertThat(script.topology(1).isMember("node5")).isTrue();
+    }
+
+    @Test
+    void two_immediate_joins_beside_a_dead_member_do_not_wait_for_each_other() {
+        MoveScript script = MoveScript.of(4);
+        MoveTraffic traffic = trafficBeside(script, 4);
+        for (String id : ids(5, 6)) {
+            Member newcomer = new Member(id, SimSettings.address(id));
+            assertThat(script.command(1, new CoordinatorMessages.Join(newcomer)))
+                    .isEqualTo("ok");
+        }
+
+        script.start(5, 6);
+
+        script.until("the keys", () -> script.node(5).votes() && script.node(6).votes());
+        script.start(4);
+        traffic.assertNothingLostAmong(1, 2, 3, 4, 5, 6);
+    }
+
+    @Test
+    void immediate_join_asks_no_member_that_cannot_hold_its_keys() {
+        MoveScript script =
+                new MoveScript(6).configure("{\"cluster\":{\"vnodes\":1}}").found();
+        script.command(1, new CoordinatorMessages.Join(new Member("node7", SimSettings.address("node7"))));
+        long before = script.cluster().calls("transfer");
+
+        script.start(7);
+        script.awaitMembers(1, 2, 3, 4, 5, 6, 7);
+
+        // With one token each, the newcomer takes over three ranges, whose former replicas are five of the six members.
+        assertThat(script.cluster().calls("transfer") - before).isEqualTo(5);
+    }
+
+    @Test
+    void deleted_key_does_not_return_with_a_member_that_was_dead_through_the_move_that_took_it_away() {
+        MoveScript script = new MoveScript(3).configure(MoveScript.PURGING).found();
+        for (int i = 0; i < 10; i++) {
+            script.plant("key" + i, "v", 1, 2, 3);
+        }
+        script.kill(3);
+        script.start(4, 5);
+        awaitSwitchTo(script, 1, 2, 3, 4, 5);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        assertThat(script.client().delete(1, key)).isEqualTo(WRITTEN);
+        script.pass((SimSettings.SHORT_KEEP_SECONDS + 20) * 1_000L);
+
+        script.start(3);
+        assertThat(script.holders(key, "v", 3)).containsExactly(3);
+        script.until("the cleanup", () -> script.node(3).held(key) == null);
+
+        assertThat(script.client().get(3, key, FROM_ALL)).isEqualTo(ABSENT);
+    }
+}

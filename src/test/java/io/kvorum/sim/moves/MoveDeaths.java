@@ -1,0 +1,116 @@
+package io.kvorum.sim.moves;
+
+import io.kvorum.cluster.Topology;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.ring.Coverage;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Placement;
+import io.kvorum.sim.cluster.MoveHistory;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+/** Kills members for good, and knows which changes remain possible beside them. Each key always keeps its quorums. */
+final class MoveDeaths {
+    private static final long MILLI = 1_000_000;
+    /** By then the members have noticed who is down, and who is back. */
+    private static final long NOTICED_NANOS = 2_500 * MILLI;
+
+    private final SimCluster cluster;
+    private final MoveHistory moves;
+    private final Random random;
+    private final List<String> dead = new ArrayList<>();
+
+    MoveDeaths(SimCluster cluster, Random random) {
+        this.cluster = cluster;
+        this.moves = cluster.moves();
+        this.random = random;
+    }
+
+    boolean isDead(String id) {
+        return dead.contains(id);
+    }
+
+    List<String> deadMembers() {
+        return dead.stream().filter(moves.newest()::isMember).toList();
+    }
+
+    /** Kills a whole zone if the quorums allow that, and otherwise one member. No client may be calling. */
+    void strike() {
+        List<String> members = moves.newest().memberIds();
+        String victim = members.get(random.nextInt(members.size()));
+        List<String> zone =
+                members.stream().filter(id -> zoneOf(id) == zoneOf(victim)).toList();
+        dead.addAll(zone);
+        if (zone.size() > 1 && serves(members)) {
+            cluster.coverage().count("zone died for good");
+        } else {
+            dead.retainAll(List.of(victim));
+        }
+        cluster.time().run(SimSettings.TIMEOUT_MILLIS * MILLI);
+        for (String id : dead) {
+            moves.retire(cluster.node(id));
+            cluster.node(id).leaveDown();
+            cluster.node(id).losePower();
+        }
+        cluster.time().run(NOTICED_NANOS);
+    }
+
+    /** Starts the dead members on their files. Clients call them again once they serve. */
+    void revive() {
+        List<SimNode> members = deadMembers().stream().map(cluster::node).toList();
+        members.forEach(SimNode::start);
+        cluster.time().run(NOTICED_NANOS);
+        members.forEach(moves::recall);
+        members.forEach(node -> dead.remove(node.id()));
+        cluster.coverage().add("dead member returned", members.size());
+    }
+
+    /** Lets all dead nodes count as usual ones again, for the end of the run. */
+    void forget() {
+        dead.clear();
+    }
+
+    int zoneOf(String id) {
+        return cluster.nodes().indexOf(cluster.node(id)) % MoveScenario.ZONES;
+    }
+
+    /** Up to two running members that can leave in either order. */
+    List<String> spareMembers() {
+        List<String> candidates = new ArrayList<>(moves.newest().memberIds());
+        candidates.removeAll(dead);
+        Collections.shuffle(candidates, random);
+        List<String> spare = new ArrayList<>();
+        for (String id : candidates) {
+            spare.add(id);
+            if (spare.size() > 2 || !serves(without(spare)) || !serves(without(List.of(id)))) {
+                spare.remove(id);
+            }
+        }
+        return spare;
+    }
+
+    List<String> without(List<String> leavers) {
+        return moves.newest().memberIds().stream()
+                .filter(id -> !leavers.contains(id))
+                .toList();
+    }
+
+    /** Whether these members are enough, and most of them and of each key's replicas are alive. */
+    private boolean serves(List<String> members) {
+        Topology topology = moves.newest();
+        QuorumSpec spec = moves.quorums().get(0);
+        Map<String, KeyRanges> alive =
+                members.stream().filter(id -> !isDead(id)).collect(Collectors.toMap(id -> id, id -> KeyRanges.ALL));
+        Placement placement = new Placement(spec.n(), cluster.settings().vnodes());
+        return members.size() >= spec.n()
+                && 2 * alive.size() > members.size()
+                && Coverage.isWhole(placement.ring(0, topology.ringOf(members)), spec.majority(), alive);
+    }
+}
