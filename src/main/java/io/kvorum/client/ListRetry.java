@@ -20,23 +20,30 @@ final class ListRetry {
     private ListRetry() {}
 
     /**
-     * Returns the first successful response, or the last failure.
+     * Returns the first successful response, or the last failure. If the last attempt got no response, for example
+     * because little time was left for it, the result is the refusal before it, which names the cause.
      *
      * @param patience the timeout for all attempts together
      * @param call sends one attempt, given the time that is left
      */
     static <T> Future<T> ask(Vertx vertx, Duration patience, Function<Duration, Future<T>> call) {
-        return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, call);
+        return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, call, null);
     }
 
+    /** {@code refusal} is the failure of the attempt before, or null for the first attempt. */
     private static <T> Future<T> ask(
-            Vertx vertx, long deadlineNanos, Duration patience, Function<Duration, Future<T>> call) {
+            Vertx vertx, long deadlineNanos, Duration patience, Function<Duration, Future<T>> call, Throwable refusal) {
         return call.apply(patience).recover(failure -> {
+            if (!(failure instanceof UnavailableException unavailable)) {
+                return Future.failedFuture(failure);
+            }
+            if (unavailable.status() == 0) {
+                return Future.failedFuture(refusal == null ? failure : refusal);
+            }
             long left = deadlineNanos - HttpTransport.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
-            boolean isRefusal = failure instanceof UnavailableException refused && refused.status() != 0;
-            return isRefusal && left > TimeUnit.MILLISECONDS.toNanos(1)
+            return left > TimeUnit.MILLISECONDS.toNanos(1)
                     ? vertx.timer(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                            .compose(rested -> ask(vertx, deadlineNanos, Duration.ofNanos(left), call))
+                            .compose(rested -> ask(vertx, deadlineNanos, Duration.ofNanos(left), call, failure))
                     : Future.failedFuture(failure);
         });
     }

@@ -27,7 +27,6 @@ import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -137,20 +136,42 @@ class HttpFailoverTest {
 
     @Test
     void a_list_that_no_node_can_tell_yet_is_asked_for_again() {
+        // With one connection, a slow response is not hedged, and a node gets a request only after the client has read
+        // the response to the one before.
+        await(client.close());
+        client = KvClient.http(
+                vertx,
+                KvClientOptions.of(first.endpoint(), second.endpoint())
+                        .timeout(Duration.ofMinutes(1))
+                        .connections(1));
         first.failWith(FailureCode.READ_QUORUM_UNAVAILABLE);
         AtomicInteger refusals = new AtomicInteger();
         second.override(request -> {
-            int status = refusals.incrementAndGet() < 3 ? 503 : 200;
-            request.response().setStatusCode(status).end("{\"keys\":[]}");
+            boolean isRefused = request.path().equals("/kv") && refusals.incrementAndGet() < 3;
+            request.response().setStatusCode(isRefused ? 503 : 200).end("{\"keys\":[]}");
         });
         assertThat(await(client.list(ListOptions.DEFAULT)).entries()).isEmpty();
-        assertThat(refusals).hasValueGreaterThanOrEqualTo(3);
+        assertThat(refusals).hasValue(3);
         first.failWith(FailureCode.NOT_READY);
         second.failWith(FailureCode.NOT_READY);
-        ListOptions brief = ListOptions.DEFAULT.timeout(Duration.ofMillis(300));
-        // On a busy machine, the timeout can cut off the last attempt before any node has refused it.
-        assertThat(failure(client.list(brief), UnavailableException.class).code())
-                .isIn(Optional.of(FailureCode.NOT_READY), Optional.empty());
+        assertThat(failureOfRepeatedList().code()).contains(FailureCode.NOT_READY);
+    }
+
+    /** Lets lists time out until a node has been asked twice for one, which shows that the client has read a refusal. */
+    private UnavailableException failureOfRepeatedList() {
+        for (long millis = 600; millis < 10_000; millis *= 2) {
+            String prefix = "within" + millis + "ms";
+            ListOptions brief = ListOptions.of(prefix).timeout(Duration.ofMillis(millis));
+            UnavailableException failure = failure(client.list(brief), UnavailableException.class);
+            if (Stream.of(first, second)
+                    .anyMatch(node -> node.requests().stream()
+                                    .filter(request -> request.contains(prefix))
+                                    .count()
+                            > 1)) {
+                return failure;
+            }
+        }
+        throw new AssertionError("No list was repeated");
     }
 
     @Test
