@@ -14,129 +14,127 @@ import java.util.function.UnaryOperator;
  * block. This class is thread-safe.
  */
 public final class AsyncKvConnection {
-    private final OwnVertx own;
+    private final KvConnection connection;
     private final KvClient client;
-    private final Listeners listeners;
 
-    AsyncKvConnection(OwnVertx own, KvClient client, Listeners listeners) {
-        this.own = own;
-        this.client = client;
-        this.listeners = listeners;
+    AsyncKvConnection(KvConnection connection) {
+        this.connection = connection;
+        this.client = connection.client();
     }
 
     /** See {@link KvClient#get(String)}. */
     public CompletionStage<GetResult> get(String key) {
-        return own.stage(() -> client.get(key));
+        return connection.stage(() -> client.get(key));
     }
 
     /** See {@link KvClient#get(String, GetOptions)}. */
     public CompletionStage<GetResult> get(String key, GetOptions options) {
-        return own.stage(() -> client.get(key, options));
+        return connection.stage(() -> client.get(key, options));
     }
 
     /** See {@link KvClient#put(String, String)}. */
     public CompletionStage<PutResult> put(String key, String text) {
-        return own.stage(() -> client.put(key, text));
+        return connection.stage(() -> client.put(key, text));
     }
 
     /** See {@link KvClient#put(String, Value, PutOptions)}. */
     public CompletionStage<PutResult> put(String key, Value value, PutOptions options) {
-        return own.stage(() -> client.put(key, value, options));
+        return connection.stage(() -> client.put(key, value, options));
     }
 
     /** See {@link KvClient#putIfAbsent(String, String)}. */
     public CompletionStage<PutResult> putIfAbsent(String key, String text) {
-        return own.stage(() -> client.putIfAbsent(key, text));
+        return connection.stage(() -> client.putIfAbsent(key, text));
     }
 
     /** See {@link KvClient#putIfAbsent(String, Value)}. */
     public CompletionStage<PutResult> putIfAbsent(String key, Value value) {
-        return own.stage(() -> client.putIfAbsent(key, value));
+        return connection.stage(() -> client.putIfAbsent(key, value));
     }
 
     /** See {@link KvClient#replace(String, String, String)}. */
     public CompletionStage<PutResult> replace(String key, String etag, String text) {
-        return own.stage(() -> client.replace(key, etag, text));
+        return connection.stage(() -> client.replace(key, etag, text));
     }
 
     /** See {@link KvClient#replace(String, String, Value)}. */
     public CompletionStage<PutResult> replace(String key, String etag, Value value) {
-        return own.stage(() -> client.replace(key, etag, value));
+        return connection.stage(() -> client.replace(key, etag, value));
     }
 
     /** See {@link KvClient#remove(String, String)}. */
     public CompletionStage<DeleteResult> remove(String key, String etag) {
-        return own.stage(() -> client.remove(key, etag));
+        return connection.stage(() -> client.remove(key, etag));
     }
 
     /** See {@link KvClient#update(String, UnaryOperator)}. */
     public CompletionStage<Value> update(String key, UnaryOperator<Value> change) {
-        return own.stage(() -> client.update(key, change));
+        return connection.stage(() -> client.update(key, change));
     }
 
     /** See {@link KvClient#update(String, UnaryOperator, PutOptions)}. */
     public CompletionStage<Value> update(String key, UnaryOperator<Value> change, PutOptions options) {
-        return own.stage(() -> client.update(key, change, options));
+        return connection.stage(() -> client.update(key, change, options));
     }
 
     /** See {@link KvClient#expire(String, Duration)}. */
     public CompletionStage<PutResult> expire(String key, Duration ttl) {
-        return own.stage(() -> client.expire(key, ttl));
+        return connection.stage(() -> client.expire(key, ttl));
     }
 
     /** See {@link KvClient#expire(String, PutOptions)}. */
     public CompletionStage<PutResult> expire(String key, PutOptions options) {
-        return own.stage(() -> client.expire(key, options));
+        return connection.stage(() -> client.expire(key, options));
     }
 
     /** See {@link KvClient#delete(String)}. */
     public CompletionStage<DeleteResult> delete(String key) {
-        return own.stage(() -> client.delete(key));
+        return connection.stage(() -> client.delete(key));
     }
 
     /** See {@link KvClient#delete(String, DeleteOptions)}. */
     public CompletionStage<DeleteResult> delete(String key, DeleteOptions options) {
-        return own.stage(() -> client.delete(key, options));
+        return connection.stage(() -> client.delete(key, options));
     }
 
     /** See {@link KvClient#add(String, long)}. */
     public CompletionStage<AddResult> add(String key, long amount) {
-        return own.stage(() -> client.add(key, amount));
+        return connection.stage(() -> client.add(key, amount));
     }
 
     /** See {@link KvClient#add(String, long, AddOptions)}. */
     public CompletionStage<AddResult> add(String key, long amount, AddOptions options) {
-        return own.stage(() -> client.add(key, amount, options));
+        return connection.stage(() -> client.add(key, amount, options));
     }
 
     /** See {@link KvClient#take(String)}. */
     public CompletionStage<GetResult> take(String key) {
-        return own.stage(() -> client.take(key));
+        return connection.stage(() -> client.take(key));
     }
 
     /** See {@link KvClient#take(String, DeleteOptions)}. */
     public CompletionStage<GetResult> take(String key, DeleteOptions options) {
-        return own.stage(() -> client.take(key, options));
+        return connection.stage(() -> client.take(key, options));
     }
 
     /** See {@link KvClient#batch(List)}. */
     public CompletionStage<List<BatchOutcome>> batch(List<BatchRequest> requests) {
-        return own.stage(() -> client.batch(requests));
+        return connection.stage(() -> client.batch(requests));
     }
 
     /** See {@link KvClient#list(ListOptions)}. */
     public CompletionStage<KeyPage> list(ListOptions options) {
-        return own.stage(() -> client.list(options));
+        return connection.stage(() -> client.list(options));
     }
 
     /** See {@link KvClient#count(String)}. */
     public CompletionStage<Long> count(String prefix) {
-        return own.stage(() -> client.count(prefix));
+        return connection.stage(() -> client.count(prefix));
     }
 
     /** See {@link KvConnection#watch}. */
     public CompletionStage<Watch> watch(WatchOptions options, Consumer<WatchEvent> listener) {
-        return own.stage(() -> listeners.watch(options, listener));
+        return connection.stage(() -> connection.startWatch(options, listener));
     }
 
     /** See {@link KvConnection#mirror(String)}. */
@@ -146,7 +144,7 @@ public final class AsyncKvConnection {
 
     /** See {@link KvConnection#mirror(WatchOptions)}. */
     public CompletionStage<KvMirror> mirror(WatchOptions options) {
-        return own.stage(() -> listeners.mirror(options));
+        return connection.stage(() -> connection.startMirror(options));
     }
 
     /**
@@ -154,6 +152,6 @@ public final class AsyncKvConnection {
      * the event loops.
      */
     public <T> CompletionStage<T> stage(Future<T> future) {
-        return own.stage(() -> future);
+        return connection.stage(() -> future);
     }
 }

@@ -1,16 +1,33 @@
 package io.kvorum.client;
 
+import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.runtime.ThreadBridge;
+import io.kvorum.runtime.VertxShutdown;
 import io.kvorum.version.Value;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A blocking client for applications that do not use Vert.x, created by {@link KvClient#connect}. {@link #async()}
@@ -22,131 +39,151 @@ import java.util.function.UnaryOperator;
  * {@link #close()} or on an event loop throw {@link IllegalStateException}.
  */
 public final class KvConnection implements AutoCloseable {
+    private static final int MAX_EVENT_LOOPS = 4;
+
     private final Duration timeout;
-    private final OwnVertx own;
+    private final Vertx vertx;
+    private final ThreadBridge bridge;
     private final HttpKvClient client;
-    private final Listeners listeners;
+
+    /**
+     * The requests in flight, which {@link #close} has to fail because a closed Vert.x fires no timeouts. They are
+     * keyed by number, because an identity hash costs a call into the JVM.
+     */
+    private final Map<Long, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+
+    private final AtomicLong begun = new AtomicLong();
+
+    private final Set<Supplier<Future<Void>>> beforeClose = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     KvConnection(KvClientOptions options) {
         this.timeout = options.timeout();
-        this.own = new OwnVertx(options.batching());
+        int processors = Runtime.getRuntime().availableProcessors();
+        this.vertx = Vertx.vertx(new VertxOptions()
+                // With batching, all key operations run on one event loop, so further loops would only forward results.
+                .setEventLoopPoolSize(options.batching() ? 1 : Math.min(MAX_EVENT_LOOPS, processors))
+                .setUseDaemonThread(true)
+                .setFileSystemOptions(
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        this.bridge = ThreadBridge.of(vertx);
         try {
-            this.client = new HttpKvClient(new HttpTransport(own.vertx(), options));
+            this.client = new HttpKvClient(new HttpTransport(vertx, options));
         } catch (IllegalArgumentException unusableFile) {
-            own.vertx().close();
+            vertx.close();
             throw unusableFile;
         }
-        this.listeners = new Listeners(client, own::listeners, timeout);
     }
 
     /** See {@link KvClient#get(String)}. */
     public GetResult get(String key) {
-        return own.await(() -> client.get(key));
+        return call(() -> client.get(key));
     }
 
     /** See {@link KvClient#get(String, GetOptions)}. */
     public GetResult get(String key, GetOptions options) {
-        return own.await(() -> client.get(key, options));
+        return call(() -> client.get(key, options));
     }
 
     /** See {@link KvClient#put(String, String)}. */
     public PutResult put(String key, String text) {
-        return own.await(() -> client.put(key, text));
+        return call(() -> client.put(key, text));
     }
 
     /** See {@link KvClient#put(String, Value, PutOptions)}. */
     public PutResult put(String key, Value value, PutOptions options) {
-        return own.await(() -> client.put(key, value, options));
+        return call(() -> client.put(key, value, options));
     }
 
     /** See {@link KvClient#putIfAbsent(String, String)}. */
     public PutResult putIfAbsent(String key, String text) {
-        return own.await(() -> client.putIfAbsent(key, text));
+        return call(() -> client.putIfAbsent(key, text));
     }
 
     /** See {@link KvClient#putIfAbsent(String, Value)}. */
     public PutResult putIfAbsent(String key, Value value) {
-        return own.await(() -> client.putIfAbsent(key, value));
+        return call(() -> client.putIfAbsent(key, value));
     }
 
     /** See {@link KvClient#replace(String, String, String)}. */
     public PutResult replace(String key, String etag, String text) {
-        return own.await(() -> client.replace(key, etag, text));
+        return call(() -> client.replace(key, etag, text));
     }
 
     /** See {@link KvClient#replace(String, String, Value)}. */
     public PutResult replace(String key, String etag, Value value) {
-        return own.await(() -> client.replace(key, etag, value));
+        return call(() -> client.replace(key, etag, value));
     }
 
     /** See {@link KvClient#remove(String, String)}. */
     public DeleteResult remove(String key, String etag) {
-        return own.await(() -> client.remove(key, etag));
+        return call(() -> client.remove(key, etag));
     }
 
     /** See {@link KvClient#update(String, UnaryOperator)}. */
     public Value update(String key, UnaryOperator<Value> change) {
-        return own.await(() -> client.update(key, change));
+        return call(() -> client.update(key, change));
     }
 
     /** See {@link KvClient#update(String, UnaryOperator, PutOptions)}. */
     public Value update(String key, UnaryOperator<Value> change, PutOptions options) {
-        return own.await(() -> client.update(key, change, options));
+        return call(() -> client.update(key, change, options));
     }
 
     /** See {@link KvClient#expire(String, Duration)}. */
     public PutResult expire(String key, Duration ttl) {
-        return own.await(() -> client.expire(key, ttl));
+        return call(() -> client.expire(key, ttl));
     }
 
     /** See {@link KvClient#expire(String, PutOptions)}. */
     public PutResult expire(String key, PutOptions options) {
-        return own.await(() -> client.expire(key, options));
+        return call(() -> client.expire(key, options));
     }
 
     /** See {@link KvClient#delete(String)}. */
     public DeleteResult delete(String key) {
-        return own.await(() -> client.delete(key));
+        return call(() -> client.delete(key));
     }
 
     /** See {@link KvClient#delete(String, DeleteOptions)}. */
     public DeleteResult delete(String key, DeleteOptions options) {
-        return own.await(() -> client.delete(key, options));
+        return call(() -> client.delete(key, options));
     }
 
     /** See {@link KvClient#add(String, long)}. */
     public AddResult add(String key, long amount) {
-        return own.await(() -> client.add(key, amount));
+        return call(() -> client.add(key, amount));
     }
 
     /** See {@link KvClient#add(String, long, AddOptions)}. */
     public AddResult add(String key, long amount, AddOptions options) {
-        return own.await(() -> client.add(key, amount, options));
+        return call(() -> client.add(key, amount, options));
     }
 
     /** See {@link KvClient#take(String)}. */
     public GetResult take(String key) {
-        return own.await(() -> client.take(key));
+        return call(() -> client.take(key));
     }
 
     /** See {@link KvClient#take(String, DeleteOptions)}. */
     public GetResult take(String key, DeleteOptions options) {
-        return own.await(() -> client.take(key, options));
+        return call(() -> client.take(key, options));
     }
 
     /** See {@link KvClient#batch(List)}. */
     public List<BatchOutcome> batch(List<BatchRequest> requests) {
-        return own.await(() -> client.batch(requests));
+        return call(() -> client.batch(requests));
     }
 
     /** See {@link KvClient#list(ListOptions)}. */
     public KeyPage list(ListOptions options) {
-        return own.await(() -> client.list(options));
+        return call(() -> client.list(options));
     }
 
     /** See {@link KvClient#count(String)}. */
     public long count(String prefix) {
-        return own.await(() -> client.count(prefix));
+        return call(() -> client.count(prefix));
     }
 
     /**
@@ -155,7 +192,7 @@ public final class KvConnection implements AutoCloseable {
      * within the timeout.
      */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener) {
-        return own.await(() -> listeners.watch(options, listener));
+        return call(() -> startWatch(options, listener));
     }
 
     /** Mirrors the keys with the given prefix, including their values; see {@link #mirror(WatchOptions)}. */
@@ -168,12 +205,12 @@ public final class KvConnection implements AutoCloseable {
      * watch within the timeout.
      */
     public KvMirror mirror(WatchOptions options) {
-        return own.await(() -> listeners.mirror(options));
+        return call(() -> startMirror(options));
     }
 
     /** Returns a non-blocking view of this connection. */
     public AsyncKvConnection async() {
-        return new AsyncKvConnection(own, client, listeners);
+        return new AsyncKvConnection(this);
     }
 
     /** Returns the underlying client, for code that needs a {@code KvClient}. It is closed with this connection. */
@@ -183,7 +220,7 @@ public final class KvConnection implements AutoCloseable {
 
     /** Returns the Vert.x instance of {@link #client()}. It is closed with this connection. */
     public Vertx vertx() {
-        return own.vertx();
+        return vertx;
     }
 
     /**
@@ -191,7 +228,7 @@ public final class KvConnection implements AutoCloseable {
      * methods.
      */
     public <T> T await(Future<T> future) {
-        return own.await(() -> future);
+        return call(() -> future);
     }
 
     /**
@@ -200,7 +237,18 @@ public final class KvConnection implements AutoCloseable {
      * {@link #callbacks()}.
      */
     public <T> CompletableFuture<T> begin(Supplier<Future<T>> request) {
-        return own.begin(request);
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        Long number = begun.getAndIncrement();
+        // In this order, either close() sees the request or the request sees that the connection is closed.
+        inFlight.put(number, answer);
+        Future.succeededFuture()
+                .compose(now -> closed.get()
+                        ? Future.<T>failedFuture(new IllegalStateException(
+                                "The connection is closed; open a new one with KvClient.connect"))
+                        : request.get())
+                .onComplete(answer::complete, answer::completeExceptionally)
+                .onComplete(ended -> inFlight.remove(number));
+        return answer;
     }
 
     /**
@@ -208,7 +256,7 @@ public final class KvConnection implements AutoCloseable {
      * connection is closed.
      */
     public Executor callbacks() {
-        return own.stages();
+        return bridge.stages();
     }
 
     /**
@@ -218,7 +266,8 @@ public final class KvConnection implements AutoCloseable {
      * @return an action that unregisters the work
      */
     public Runnable beforeClose(Supplier<Future<Void>> work) {
-        return own.beforeClose(work);
+        beforeClose.add(work);
+        return () -> beforeClose.remove(work);
     }
 
     /**
@@ -227,6 +276,79 @@ public final class KvConnection implements AutoCloseable {
      */
     @Override
     public void close() {
-        own.close(timeout, client.watches);
+        refuseEventLoop();
+        awaitAll(Set.copyOf(beforeClose).stream().filter(beforeClose::remove).map(this::begin));
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        // Watches would never finish, so they are closed first.
+        client.watches.close();
+        awaitAll(inFlight.values().stream());
+        inFlight.values().forEach(answer -> answer.completeExceptionally(abandoned("The connection was closed")));
+        VertxShutdown.close(vertx);
+        bridge.close();
+    }
+
+    private void awaitAll(Stream<CompletableFuture<?>> answers) {
+        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(toldToItsCaller -> null)
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    Future<Watch> startWatch(WatchOptions options, Consumer<WatchEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return open(options).start(listener, toldByTheWatch -> {});
+    }
+
+    Future<KvMirror> startMirror(WatchOptions options) {
+        Watch watch = open(KvMirror.watchOf(options));
+        KvMirror mirror = new KvMirror(watch::close);
+        Future<Watch> unused = watch.start(mirror::apply, mirror::end);
+        return mirror.ready();
+    }
+
+    /** Applies the client's timeout by default, because a blocked caller must not wait forever for a cluster that is down. */
+    private Watch open(WatchOptions options) {
+        WatchOptions limited = options.timeout() == null ? options.timeout(timeout) : options;
+        return new Watch(client.watch(limited), bridge.listeners());
+    }
+
+    private <T> T call(Supplier<Future<T>> request) {
+        refuseEventLoop();
+        return ThreadBridge.await(begin(request), KvConnection::discard, e -> abandoned("The thread was interrupted"));
+    }
+
+    <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
+        CompletableFuture<T> stage = new CompletableFuture<>();
+        ThreadBridge.complete(stage, begin(request), bridge.stages(), same -> same, KvConnection::discard);
+        return stage;
+    }
+
+    /**
+     * Releases a result whose caller has stopped waiting. Otherwise a lock would be renewed forever, and a watch would
+     * never be closed.
+     */
+    private static void discard(Object result) {
+        if (result instanceof Lock lock) {
+            lock.release();
+        } else if (result instanceof Watch watch) {
+            watch.close();
+        } else if (result instanceof KvMirror mirror) {
+            mirror.close();
+        }
+    }
+
+    private static void refuseEventLoop() {
+        if (Context.isOnEventLoopThread()) {
+            throw new IllegalStateException(
+                    "Blocking calls are not allowed on an event loop; use async(), or call from another thread");
+        }
+    }
+
+    private static UnknownOutcomeException abandoned(String why) {
+        return new UnknownOutcomeException(Failure.of(
+                FailureCode.OUTCOME_UNKNOWN,
+                why + " before the response arrived. If the request was a write, it may or may not have been applied"));
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.api;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
@@ -10,6 +11,12 @@ interface ApplicationThread {
 
     /** The result fails with what the work throws, and when nobody is left to run it. */
     <T> CompletableFuture<T> run(Supplier<T> work);
+
+    /**
+     * Makes a request that the connection offers only as a blocking call and as a stage, in the form that suits this
+     * thread. A blocking call must not wait for a stage, because the application's stages may fill their pool.
+     */
+    <T> CompletionStage<T> either(Supplier<T> blocking, Supplier<CompletionStage<T>> staged);
 
     /** Runs work on the executor, until the application cancels the stage of its call. */
     static ApplicationThread of(Executor executor, Future<?> stage) {
@@ -25,6 +32,11 @@ interface ApplicationThread {
                     }
                 });
                 return result;
+            }
+
+            @Override
+            public <T> CompletionStage<T> either(Supplier<T> blocking, Supplier<CompletionStage<T>> staged) {
+                return staged.get();
             }
         };
     }

@@ -1,9 +1,9 @@
 package io.kvorum.api;
 
 import io.kvorum.client.KvConnection;
-import io.kvorum.runtime.CallbackPool;
+import io.kvorum.runtime.ThreadBridge;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link Call}s, and keeps all code of the application away from the event loops. Thread-safe. */
+/**
+ * Runs {@link Call}s over the connection's {@link ThreadBridge}, converts their outcomes to the types of this package,
+ * and reports them to the {@link CallListener}. Thread-safe.
+ */
 final class Caller {
     private static final Logger LOG = LoggerFactory.getLogger(Caller.class);
     private static final String CLOSED = "The client is closed";
@@ -25,11 +27,7 @@ final class Caller {
     private final KvConnection connection;
     private final CallListener listener;
     private final Executor executor;
-    private final CallbackPool stages = new CallbackPool("kvorum-client-callback");
-
-    /** Apart from the stages, so that a flood of calls cannot delay the news of a lost lock. */
-    private final CallbackPool listeners = new CallbackPool("kvorum-client-listener");
-
+    private final ThreadBridge bridge;
     private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
 
     @SuppressWarnings("ThreadLocalUsage") // a listener of one client may well wait for another client
@@ -45,6 +43,7 @@ final class Caller {
         this.executor = executor;
         this.connection = connection;
         this.listener = listener;
+        this.bridge = ThreadBridge.of(connection.vertx());
     }
 
     <A, T> T await(Call<A, T> call) {
@@ -66,15 +65,11 @@ final class Caller {
         }
         CallingThread thread = new CallingThread();
         CompletableFuture<A> answer = begin(call, thread);
+        thread.workUntil(answer);
         try {
-            thread.workUntil(answer);
-            return answer.join();
-        } catch (InterruptedException e) {
-            CompletableFuture<?> unused = answer.thenAccept(call.discard());
-            Thread.currentThread().interrupt();
-            throw Failures.interrupted(call.isWrite(), e);
-        } catch (CompletionException e) {
-            Throwable failure = Failures.of(e.getCause(), call.isWrite());
+            return ThreadBridge.await(answer, call.discard(), e -> Failures.interrupted(call.isWrite(), e));
+        } catch (RuntimeException e) {
+            Throwable failure = Failures.of(e instanceof CompletionException ? e.getCause() : e, call.isWrite());
             if (failure instanceof Error error) {
                 throw error;
             }
@@ -83,44 +78,34 @@ final class Caller {
     }
 
     <A, T> CompletionStage<T> stage(Call<A, T> call) {
-        return stage(call, stageExecutor());
-    }
-
-    private <A, T> CompletionStage<T> stage(Call<A, T> call, Executor completer) {
         long startNanos = System.nanoTime();
+        Executor completer = stageExecutor();
         CompletableFuture<T> stage = new CompletableFuture<>();
         CompletableFuture<A> answer = begin(call, ApplicationThread.of(completer, stage));
-        CompletableFuture<?> unused = answer.whenComplete((answered, failure) -> completer.execute(() -> {
-            Throwable thrown = failure == null ? null : Failures.of(failure, call.isWrite());
-            T result = null;
-            try {
-                result = thrown == null ? call.result().apply(answered) : null;
-            } catch (RuntimeException | Error e) {
-                thrown = e;
-            }
-            tell(call, startNanos, thrown);
-            if (thrown != null) {
-                stage.completeExceptionally(thrown);
-            } else if (!stage.complete(result)) {
-                call.discard().accept(answered);
-            }
-        }));
+        ThreadBridge.complete(stage, answer, completer, answered -> report(call, startNanos, answered), call.discard());
         return stage;
     }
 
-    /** A stage that no stage or listener of the application can hold up. The application gets it only by {@link #handOver}. */
-    CompletionStage<Void> release(String operation, Supplier<Future<Void>> request) {
-        return stage(Call.<Void, Void>write(operation, request, done -> null), connection.callbacks());
+    /** Sends the release of the lock or candidacy with this name. */
+    Release release(String operation, String name, Supplier<Future<Void>> request) {
+        long startNanos = System.nanoTime();
+        Call<Void, Void> call = Call.write(operation, request, done -> null);
+        CompletableFuture<Void> answer = begin(call, new CallingThread());
+        return new Release(name, answer, answered -> report(call, startNanos, answered), this::stageExecutor);
     }
 
-    /** The outcome of a {@link #release} as a stage like all others. */
-    CompletionStage<Void> handOver(CompletableFuture<Void> release) {
-        return release.isDone() ? release.copy() : release.whenCompleteAsync((done, failure) -> {}, stageExecutor());
+    /** Converts an answer to the outcome that the application gets, and tells the listener of it. */
+    private <A, T> AsyncResult<T> report(Call<A, T> call, long startNanos, AsyncResult<A> answered) {
+        Future<T> outcome = answered.failed()
+                ? Future.failedFuture(Failures.of(answered.cause(), call.isWrite()))
+                : Future.succeededFuture(answered.result()).map(call.result());
+        tell(call, startNanos, outcome.cause());
+        return outcome;
     }
 
     /** No event loop calls the application's executor, because that may block or run the task on the spot. */
     private Executor stageExecutor() {
-        Executor own = stages.forCaller();
+        Executor own = bridge.stages();
         return task -> own.execute(() -> {
             try {
                 executor.execute(task);
@@ -145,9 +130,9 @@ final class Caller {
         }
     }
 
-    /** Runs code of the application on a thread that may block. */
+    /** Runs code of the application on a thread that may block, and that no stage or watch listener holds up. */
     void callBack(Runnable task) {
-        listeners.forCaller().execute(task);
+        bridge.notices().execute(task);
     }
 
     /** Runs a listener of an election. The client underneath waits for it before it lets a candidate go. */
@@ -161,36 +146,12 @@ final class Caller {
     }
 
     /** Waits for the end of a candidacy, unless that end waits for this thread. A failure is only logged. */
-    void awaitResignation(String name, CompletionStage<Void> release) {
+    void awaitResignation(Release release) {
         if (isAwaited.get() == null) {
-            awaitRelease(name, release);
+            release.await();
         } else {
-            logFailedRelease(name, release);
+            release.logFailure();
         }
-    }
-
-    /** Waits for the end of a lock. A failure is only logged. */
-    void awaitRelease(String name, CompletionStage<Void> release) {
-        CountDownLatch over = new CountDownLatch(1);
-        logFailedRelease(name, release).thenRun(over::countDown);
-        try {
-            over.await();
-        } catch (InterruptedException e) {
-            // The release goes on, and closing the client waits for it.
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The result always succeeds. */
-    static CompletionStage<Void> logFailedRelease(String name, CompletionStage<Void> release) {
-        return release.exceptionally(failure -> {
-            String why = (failure instanceof CompletionException ? failure.getCause() : failure).getMessage();
-            LOG.warn(
-                    "Failed to release the lock {}, so it may remain held until its lease expires. Cause: {}",
-                    Json.encode(name),
-                    why);
-            return null;
-        });
     }
 
     /** The task runs when the client is closed, unless it is forgotten before. */
@@ -225,7 +186,5 @@ final class Caller {
         List.copyOf(atClose).forEach(Runnable::run);
         connection.close();
         closed = true;
-        stages.close();
-        listeners.close();
     }
 }

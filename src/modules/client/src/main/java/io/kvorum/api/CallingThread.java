@@ -2,6 +2,7 @@ package io.kvorum.api;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 
@@ -18,12 +19,24 @@ final class CallingThread implements ApplicationThread {
         return result;
     }
 
-    void workUntil(CompletableFuture<?> answer) throws InterruptedException {
+    @Override
+    public <T> CompletionStage<T> either(Supplier<T> blocking, Supplier<CompletionStage<T>> staged) {
+        try {
+            return CompletableFuture.completedFuture(blocking.get());
+        } catch (io.kvorum.client.UnknownOutcomeException abandoned) {
+            throw Thread.currentThread().isInterrupted() ? Failures.interrupted(false, null) : abandoned;
+        }
+    }
+
+    /** Returns once the answer is there, or the thread is interrupted. The thread keeps its interrupt status. */
+    void workUntil(CompletableFuture<?> answer) {
         CompletableFuture<?> unused = answer.whenComplete((result, failure) -> tasks.add(() -> {}));
         try {
             while (!answer.isDone()) {
                 tasks.take().run();
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } finally {
             left.complete(null);
         }

@@ -1,7 +1,6 @@
 package io.kvorum.api;
 
 import io.kvorum.client.AddResult;
-import io.kvorum.client.AsyncKvConnection;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvConnection;
 import io.kvorum.client.KvMirror;
@@ -26,7 +25,7 @@ import java.util.stream.IntStream;
 final class Calls {
     private final KvClient client;
     private final RawClient raw;
-    private final AsyncKvConnection listeners;
+    private final KvConnection connection;
     private final Quorums quorums;
     private final KvSharedData shared;
     private final Conversion conversion;
@@ -41,7 +40,7 @@ final class Calls {
             Caller caller) {
         this.client = client;
         this.raw = raw;
-        this.listeners = connection.async();
+        this.connection = connection;
         this.quorums = quorums;
         this.shared = KvSharedData.create(connection);
         this.conversion = conversion;
@@ -171,18 +170,19 @@ final class Calls {
 
     Call<?, Watch> watch(WatchOptions options, Consumer<WatchEvent> listener) {
         Objects.requireNonNull(listener, "listener");
-        Supplier<Future<io.kvorum.client.Watch>> request = () -> Future.fromCompletionStage(
-                listeners.watch(options.forWatch(), event -> listener.accept(new WatchEvent(event, conversion))));
-        return Call.<io.kvorum.client.Watch, Watch>read("watch", request, RunningWatch::new)
-                .discarding(io.kvorum.client.Watch::close);
+        Consumer<io.kvorum.client.WatchEvent> converting = event -> listener.accept(new WatchEvent(event, conversion));
+        Function<ApplicationThread, Future<io.kvorum.client.Watch>> request =
+                thread -> Future.fromCompletionStage(thread.either(
+                        () -> connection.watch(options.forWatch(), converting),
+                        () -> connection.async().watch(options.forWatch(), converting)));
+        return new Call<>("watch", false, request, RunningWatch::new, io.kvorum.client.Watch::close);
     }
 
     Call<?, Mirror> mirror(WatchOptions options) {
-        return Call.<KvMirror, Mirror>read(
-                        "mirror",
-                        () -> Future.fromCompletionStage(listeners.mirror(options.forWatch())),
-                        mirror -> new RunningMirror(mirror, conversion))
-                .discarding(KvMirror::close);
+        Function<ApplicationThread, Future<KvMirror>> request = thread -> Future.fromCompletionStage(thread.either(
+                () -> connection.mirror(options.forWatch()),
+                () -> connection.async().mirror(options.forWatch())));
+        return new Call<>("mirror", false, request, mirror -> new RunningMirror(mirror, conversion), KvMirror::close);
     }
 
     /** It counts as a read, because a lock that comes too late for its caller is released. */
@@ -204,7 +204,7 @@ final class Calls {
 
     /** No job has run under this lock, so it must not keep others out for its {@link LockOptions#atLeast}. */
     private void releaseUnused(String name, KvLock lock) {
-        Caller.logFailedRelease(name, listeners.stage(lock.unlockNow()));
+        Release.logFailure(name, connection.async().stage(lock.unlockNow()));
     }
 
     Call<?, Optional<String>> leader(String name) {

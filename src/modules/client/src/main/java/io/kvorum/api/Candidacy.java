@@ -34,14 +34,14 @@ final class Candidacy implements Candidate {
 
     @Override
     public void resign() {
-        caller.awaitResignation(name, caller.release("resign", candidate::resign));
+        caller.awaitResignation(caller.release("resign", name, candidate::resign));
     }
 
     @Override
     public void close() {
         // The connection closes its own candidates.
         if (!closed.getAndSet(true) && !caller.isClosing()) {
-            caller.awaitResignation(name, caller.release("resign", candidate::close));
+            caller.awaitResignation(caller.release("resign", name, candidate::close));
         }
     }
 }

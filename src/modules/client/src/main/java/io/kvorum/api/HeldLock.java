@@ -14,7 +14,7 @@ final class HeldLock implements FencedLock {
     private final Caller caller;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final Runnable atClientClose;
-    private CompletableFuture<Void> released;
+    private Release released;
 
     HeldLock(String name, KvLock lock, Caller caller) {
         this.name = name;
@@ -53,26 +53,26 @@ final class HeldLock implements FencedLock {
 
     @Override
     public CompletionStage<Void> closeAsync() {
-        return caller.handOver(release(lock::unlock));
+        return release(lock::unlock).stage();
     }
 
     @Override
     public void closeNow() {
-        caller.awaitRelease(name, release(lock::unlockNow));
+        release(lock::unlockNow).await();
     }
 
     /** Only the first release counts, so that a close after {@link #closeNow} changes nothing. */
-    private synchronized CompletableFuture<Void> release(Supplier<Future<Void>> unlock) {
+    private synchronized Release release(Supplier<Future<Void>> unlock) {
         if (released == null) {
             caller.forget(atClientClose);
-            released = caller.release("unlock", unlock).toCompletableFuture();
+            released = caller.release("unlock", name, unlock);
         }
         return released;
     }
 
     @Override
     public void close() {
-        caller.awaitRelease(name, release(lock::unlock));
+        release(lock::unlock).await();
     }
 
     @Override
