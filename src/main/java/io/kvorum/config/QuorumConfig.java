@@ -12,7 +12,7 @@ import java.util.List;
  * @param timeoutMs ms, default 2000, 1..600000; deadline of a request that names none
  * @param maxTimeoutMs ms, default 30000, 1..600000; the longest deadline that a request may name
  * @param peerTimeoutMs ms, default 1000, 1..600000; how long one call to one peer may take
- * @param retryWrites default true, true or false; whether a forwarded write without an id is repeated at another replica
+ * @param retryWrites default true, true or false; whether a forwarded plain write without an id is repeated at another replica
  * @param isNGiven false when n is the default, and the node takes that of its cluster. It is no setting, and does not count for equality
  */
 public record QuorumConfig(
@@ -71,8 +71,8 @@ public record QuorumConfig(
             "quorum.retryWrites",
             new BooleanType(),
             true,
-            "Whether a node retries a write when a replica stops responding. If the client supplied a write id,"
-                    + " only the client retries.");
+            "Whether a node retries a plain write without an id when a replica stops responding. Conditional writes,"
+                    + " adds and takes apply at most once, and are not affected.");
 
     /** With an n that is meant as it stands. */
     public QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutMs, long peerTimeoutMs) {

@@ -54,7 +54,7 @@ public final class Forwarder {
      * Creates the forwarder of one loop.
      *
      * @param canGiveIds whether all members know write ids at present
-     * @param retryWrites whether this node repeats the writes that it forwards because it is not a replica
+     * @param retryWrites whether plain writes are repeated too. Unlike those that need Paxos, they can then apply twice
      */
     public Forwarder(ReplicationPorts ports, BooleanSupplier canGiveIds, boolean retryWrites, LongSupplier random) {
         this.ports = ports;
@@ -93,7 +93,6 @@ public final class Forwarder {
         private final RetryableWrite own;
 
         private final boolean needsPaxos;
-        private final boolean mayRepeat;
         private final Promise<WriteAnswer> answer = Promise.promise();
         /** Runs the write on this node once no other is left. */
         private Optional<Function<WriteRequest, Future<WriteAnswer>>> here;
@@ -112,8 +111,7 @@ public final class Forwarder {
             this.here = here;
             this.last = refusal;
             this.needsPaxos = here.isPresent() || request.needsPaxos();
-            this.mayRepeat = here.isPresent() || retryWrites;
-            if (!request.options().says(RequestFields.ID) && (needsPaxos || mayRepeat) && canGiveIds()) {
+            if (!request.options().says(RequestFields.ID) && (needsPaxos || retryWrites) && canGiveIds()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
                 own = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
                 answer.future().onComplete(ended -> own.end());
@@ -166,11 +164,13 @@ public final class Forwarder {
         }
 
         private KvorumException nobodyTookIt(boolean late) {
+            String unsent = hasNoNodeLeft() ? ": all of them are down" : ": the request timed out before it was sent";
             return new KvorumException(
                     FailureCode.WRITE_QUORUM_UNAVAILABLE,
                     "None of the key's replicas could accept the write"
-                            + (late ? " in time" : "")
-                            + (last == null ? ": all of them are down" : ". Last error: " + last.getMessage()));
+                            + (last == null
+                                    ? unsent
+                                    : (late ? " in time" : "") + ". Last error: " + last.getMessage()));
         }
 
         private WriteRequest nextAttempt() {
@@ -196,7 +196,7 @@ public final class Forwarder {
             long sentNanos = ports.clock().nanoTime();
             ports.listener().forwarded(node);
             Future<WriteAnswer> call = ports.replicas().forward(node, attempt);
-            boolean mayLeave = attempt.options().says(RequestFields.ID) && (own == null || mayRepeat);
+            boolean mayLeave = attempt.options().says(RequestFields.ID);
             return (mayLeave ? unlessSilent(node, call) : call).andThen((written, failure) -> {
                 if (failure == null) {
                     typicalNanos += (ports.clock().nanoTime() - sentNanos - typicalNanos) / SMOOTHING;
@@ -248,7 +248,7 @@ public final class Forwarder {
             if (!(failure instanceof KvorumException known)) {
                 return Next.FAIL;
             }
-            boolean isRepeatable = mayRepeat && Attempt.isRepeatable(known);
+            boolean isRepeatable = Attempt.isRepeatable(known);
             if (own != null) {
                 return own.failed(known.code(), isRepeatable);
             }

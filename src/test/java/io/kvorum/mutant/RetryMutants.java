@@ -8,6 +8,8 @@ final class RetryMutants {
     private static final String RECEIPTS = "version/Receipts.java";
     private static final String WRITE = "request/retry/RetryableWrite.java";
     private static final String CALLS = "request/retry/KeyCalls.java";
+    private static final String FORWARDER = "replication/Forwarder.java";
+    private static final String FORWARDS = "replication.ForwarderTest#";
     private static final String SIMULATION = "sim.ConditionalSimulationTest#histories_of_every_key_are_linearizable";
     private static final String SCHEDULES = "sim.paxos.RetrySchedulesTest#";
     private static final String UNIT = "version.ReceiptsTest#";
@@ -47,6 +49,21 @@ final class RetryMutants {
                     .caughtByTest(
                             CLIENT + "after_a_lost_attempt_only_a_refusal_with_a_receipt_is_final",
                             "the repeat must be refused for another reason"),
+            Mutant.of("repeat-claims-to-be-first", "A replica repeats its client's attempt as if it were the first.")
+                    .in(FORWARDER, "request.options().without(RequestFields.FIRST)", "request.options()")
+                    .caughtByTest(
+                            FORWARDS + "repeat_of_a_clients_attempt_keeps_its_id_and_no_longer_claims_to_be_the_first",
+                            "the home must apply the attempt after the repeat was refused"),
+            Mutant.of(
+                            "failed-repeat-ends-doubt",
+                            "A replica reports the failure of its repeat as that of the client's attempt.")
+                    .in(
+                            FORWARDER,
+                            "own == null ? repeatsClientsAttempt : own.isInDoubt()",
+                            "own != null && own.isInDoubt()")
+                    .caughtByTest(
+                            FORWARDS + "outcome_stays_unknown_if_the_repeat_of_a_clients_attempt_is_refused",
+                            "the home's response must be lost, and the repeat must find no majority"),
             Mutant.of("eviction-leaves-horizon", "A client is evicted without raising the horizon.")
                     .in(RECEIPTS, "horizon = horizon.max(client.latest());", "")
                     .caughtByTest(

@@ -53,7 +53,7 @@ class ConditionalSimulationTest {
 
     @Test
     @Tag("long")
-    void a_write_ends_in_time_although_a_replica_does_not_say_whether_it_uses_the_turn() {
+    void seed_in_which_a_write_once_waited_for_a_silent_replica_beyond_its_deadline() {
         long seed = 774_756_958_967L;
         Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("client heard outcome_unknown");
     }

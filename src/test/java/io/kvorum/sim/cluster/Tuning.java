@@ -126,7 +126,7 @@ public record Tuning(
                 : usual;
     }
 
-    /** Under {@link #NONE} neither clients nor forwarding nodes repeat writes. */
+    /** Under {@link #NONE} clients repeat no writes, and forwarding nodes no plain ones. */
     public boolean repeatsWrites() {
         return !equals(NONE);
     }

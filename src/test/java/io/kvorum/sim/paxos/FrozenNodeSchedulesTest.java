@@ -198,12 +198,12 @@ class FrozenNodeSchedulesTest {
         Pending first = begin(x, Asked.add(1));
         a.pause();
         script.pass(SOON_MILLIS);
-        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("2");
+        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("3");
 
         a.resume();
         writes.release();
 
-        assertThat(first.answer().value()).isEqualTo("3");
+        assertThat(first.answer().value()).isEqualTo("1");
         assertThat(valueAfterThaw()).isEqualTo("3");
     }
 }
