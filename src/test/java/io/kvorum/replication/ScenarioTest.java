@@ -17,7 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScenarioTest {
     static Stream<String> scripts() throws IOException, URISyntaxException {
         try (Stream<Path> files = Files.list(directory())) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList().stream();
+            return files
+                    .filter(Files::isRegularFile)
+                    .map(file -> file.getFileName().toString())
+                    .sorted()
+                    .toList()
+                    .stream();
         }
     }
 

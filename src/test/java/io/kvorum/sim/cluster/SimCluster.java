@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -80,6 +81,7 @@ public final class SimCluster implements SimWire.WireSpy {
 
     private final Map<String, Long> calls = new HashMap<>();
     private final List<Consumer<String>> reservedPurgeListeners = new ArrayList<>();
+    private BiConsumer<Wire.Call, Wire.Reply> replyListener = (call, reply) -> {};
     private long lastLossNanos = -1;
     private final Set<String> pagesAskedFor = new HashSet<>();
     private boolean isCalm;
@@ -517,6 +519,7 @@ public final class SimCluster implements SimWire.WireSpy {
                 + reply.header(InternalHeaders.INCARNATION) + " knows " + reply.header(InternalHeaders.KNOWS) + " "
                 + reply.status() + " "
                 + brief(reply.body()));
+        replyListener.accept(call, reply);
         time.trace("reply", from.hashCode() * 31L + reply.status());
         String caller = call.headers().get(InternalHeaders.NODE);
         if (caller != null) {
@@ -528,6 +531,11 @@ public final class SimCluster implements SimWire.WireSpy {
         if (call.path().equals("/internal/fetch") && reply.status() == 200) {
             checkDots(reply.body());
         }
+    }
+
+    /** The listener hears each response between nodes, as it is sent. */
+    public void onReply(BiConsumer<Wire.Call, Wire.Reply> listener) {
+        replyListener = listener;
     }
 
     private static String brief(Buffer body) {

@@ -186,11 +186,14 @@ public final class MoveScript {
     }
 
     public void start(int... numbers) {
-        for (int number : numbers) {
-            node(number).configure(ConfigLoader.fromJson(configs.get(number - 1)));
-            node(number).start();
-        }
+        Arrays.stream(numbers).forEach(this::launch);
         until("the start", () -> Arrays.stream(numbers).allMatch(this::serves));
+    }
+
+    /** Starts a node, and lets no time pass. */
+    public void launch(int number) {
+        node(number).configure(ConfigLoader.fromJson(configs.get(number - 1)));
+        node(number).start();
     }
 
     boolean serves(int number) {
@@ -296,13 +299,18 @@ public final class MoveScript {
     /** Until just these nodes are the members, reach each other, hold all their keys and have no move ahead. */
     public void awaitMembers(int... numbers) {
         List<String> ids = ids(numbers);
-        for (long waited = 0; !Arrays.stream(numbers).allMatch(at -> isAtRest(at, ids, numbers[0])); waited += 20) {
+        for (long waited = 0; !areAtRest(numbers); waited += 20) {
             if (waited >= PATIENCE_MILLIS) {
                 throw new AssertionError(ids + " do not come to rest: "
                         + Arrays.stream(numbers).mapToObj(this::describe).toList());
             }
             pass(20);
         }
+    }
+
+    /** Whether {@link #awaitMembers} would return now. */
+    public boolean areAtRest(int... numbers) {
+        return Arrays.stream(numbers).allMatch(at -> isAtRest(at, ids(numbers), numbers[0]));
     }
 
     private boolean isAtRest(int at, List<String> members, int first) {

@@ -1,0 +1,100 @@
+package io.kvorum.sim.scenarios;
+
+import io.kvorum.peer.Wire;
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.sim.moves.MoveScript;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Delivers the calls between nodes one at a time, so that random delays do not decide their order, and records them with
+ * their responses. It leaves out {@link #BACKGROUND} calls, and each exchange of {@link #GOSSIP} in which both nodes only
+ * repeat what they have said before.
+ */
+final class SteppedNetwork {
+    /** Long enough for a call, an fsync and the response, and far shorter than any timeout. */
+    static final long STEP_MILLIS = 5;
+
+    private static final int MAX_STEPS = 10_000;
+    private static final Set<String> BACKGROUND = Set.of("/internal/ping", "/internal/digests");
+    private static final Set<String> GOSSIP = Set.of("/internal/topology", "/internal/voters");
+
+    private final MoveScript script;
+    private final Transcript transcript;
+    private final List<Held> sentInThisStep = new ArrayList<>();
+    private final Deque<Held> queue = new ArrayDeque<>();
+    private final Set<String> said = new HashSet<>();
+
+    private record Held(String from, String to, Wire.Call call, Runnable send) {}
+
+    SteppedNetwork(MoveScript script, Transcript transcript) {
+        this.script = script;
+        this.transcript = transcript;
+        script.cluster().network().holdBy(this::holds);
+        script.cluster().onReply(this::replied);
+    }
+
+    private boolean holds(String from, Wire.Call call, Runnable send) {
+        return !BACKGROUND.contains(call.path()) && sentInThisStep.add(new Held(from, receiver(call), call, send));
+    }
+
+    private String receiver(Wire.Call call) {
+        return script.cluster().nodeAt(call.address()).id();
+    }
+
+    private void replied(Wire.Call call, Wire.Reply reply) {
+        if (BACKGROUND.contains(call.path())) {
+            return;
+        }
+        String caller = call.headers().get(InternalHeaders.NODE);
+        String receiver = receiver(call);
+        String response = MessageText.ofReply(call, reply);
+        if (GOSSIP.contains(call.path())) {
+            String request = MessageText.ofCall(call);
+            boolean isNewRequest = said.add(caller + request);
+            boolean isNewResponse = said.add(receiver + response);
+            if (!isNewRequest && !isNewResponse) {
+                return;
+            }
+            transcript.message(caller, receiver, request);
+        }
+        transcript.message(receiver, caller, response);
+    }
+
+    /** Delivers calls until the condition holds and none is left. */
+    void drain(BooleanSupplier condition) {
+        stepUntil(() -> queue.isEmpty() && condition.getAsBoolean());
+    }
+
+    /** Delivers calls until the description of the next one begins with this text. */
+    void deliverUntil(String text) {
+        stepUntil(() ->
+                !queue.isEmpty() && MessageText.ofCall(queue.peek().call()).startsWith(text));
+    }
+
+    private void stepUntil(BooleanSupplier condition) {
+        for (int steps = 0; steps < MAX_STEPS; steps++) {
+            sentInThisStep.sort(Comparator.comparing(Held::from).thenComparing(Held::to));
+            queue.addAll(sentInThisStep);
+            sentInThisStep.clear();
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            Held next = queue.poll();
+            if (next != null) {
+                if (!GOSSIP.contains(next.call().path())) {
+                    transcript.message(next.from(), next.to(), MessageText.ofCall(next.call()));
+                }
+                next.send().run();
+            }
+            script.pass(STEP_MILLIS);
+        }
+        throw new AssertionError("The last command does not end:\n" + transcript);
+    }
+}
