@@ -22,7 +22,7 @@ import io.kvorum.version.Window;
  * @param attributes what is stored beside the value, but for its end
  * @param repeated the write whose value this brings again with another end; null for any other request
  * @param deadlineNanos on this node's monotonic clock
- * @param forwarded whether another node sent it here because it is no replica itself; such a request is never sent on
+ * @param forwarded whether another node sent it here; such a request is never sent on
  * @param abandonment to be checked just before the write gets its timestamp
  */
 public record WriteRequest(

@@ -117,7 +117,10 @@ final class CombinedRound {
             return;
         }
         Promise<Void> over = Promise.promise();
-        Scheduler.Cancellable limit = whenOutOfPatience(over::tryComplete);
+        Scheduler.Cancellable limit = afterPatience(() -> {
+            context.combining().pause();
+            over.tryComplete();
+        });
         ownVote.future().onComplete(stored -> {
             limit.cancel();
             over.tryComplete();
@@ -126,14 +129,14 @@ final class CombinedRound {
     }
 
     private void limitWait() {
-        patience = whenOutOfPatience(() -> acceptors.guarded(this::startOver));
+        patience = afterPatience(() -> acceptors.guarded(() -> {
+            context.combining().pause();
+            startOver();
+        }));
     }
 
-    private Scheduler.Cancellable whenOutOfPatience(Runnable then) {
-        return context.ports().scheduler().after(PATIENCE_MILLIS, () -> {
-            context.combining().pause();
-            then.run();
-        });
+    private Scheduler.Cancellable afterPatience(Runnable then) {
+        return context.ports().scheduler().after(PATIENCE_MILLIS, then);
     }
 
     private void startOver() {

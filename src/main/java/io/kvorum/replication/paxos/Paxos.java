@@ -6,7 +6,6 @@ import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
-import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.Vote;
 import io.kvorum.replication.Forwarder;
 import io.kvorum.replication.Hints;
@@ -166,10 +165,10 @@ public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListene
     /** Votes on the messages of another node's proposers, in their order. */
     public Future<List<Vote>> handle(List<PaxosMessage> messages) {
         messages.forEach(busyKeys::heard);
-        return messageHandler.handle(messages).andThen(voted -> {
-            for (PaxosMessage message : messages) {
-                if (message instanceof Accept) {
-                    lentTurns.takeBack(message.key());
+        return messageHandler.handle(messages).onSuccess(votes -> {
+            for (int i = 0; i < votes.size(); i++) {
+                if (votes.get(i) instanceof Vote.Accepted) {
+                    lentTurns.takeBack(messages.get(i).key());
                 }
             }
         });

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>A write with a receipt is answered from that.
  *   <li>A write whose own plain copy is the key's last write has succeeded.
- *   <li>A write that the key may have forgotten changes nothing.
+ *   <li>A write that the key may have forgotten changes nothing, and neither does one that a caller without ids has abandoned.
  *   <li>Any other write is applied or refused, and gets a receipt.
  * </ol>
  *
@@ -178,6 +178,13 @@ final class ReceiptBatch implements Change {
             keep(entry, receipts, ReceiptAnswers.applied(request, sent, ballot));
         } else if (isTooOld(entry, receipts, nowMillis)) {
             entry.failure = tooOld(entry, nowMillis);
+        } else if (entry.mayBeWritten
+                && !entry.write.isRepeatable()
+                && request.abandonment().reason() != null) {
+            // A caller without ids may have written the key again since, and a new ballot would put this write after
+            // that one.
+            entry.failure = new KvorumException(
+                    FailureCode.OUTCOME_UNKNOWN, "The write was interrupted, and may or may not have been applied");
         } else if (Effects.applies(request, value)) {
             Sibling written = sent != null ? sent : Effects.written(request, value, dot, ballot, nowMillis);
             keep(entry, receipts, ReceiptAnswers.applied(request, request.isTake() ? value : written, ballot));

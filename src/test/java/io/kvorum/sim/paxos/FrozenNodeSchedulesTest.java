@@ -3,21 +3,28 @@ package io.kvorum.sim.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Told.Outcome;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.paxos.Script.Calls;
 import io.kvorum.sim.paxos.Script.Hold;
 import io.kvorum.sim.paxos.Script.Pending;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +84,28 @@ class FrozenNodeSchedulesTest {
 
         assertThat(answerSoon(script.replica(replica), asked).outcome()).isEqualTo(outcome);
         assertThat(valueAfterThaw()).isEqualTo(left);
+    }
+
+    @Test
+    void preempted_write_is_not_repeated_once_its_caller_has_left() {
+        answerSoon(a, Asked.create("10"));
+        AtomicReference<String> abandoned = new AtomicReference<>();
+        Script.Hold accepts = script.hold(Calls.WRITES, b, a, c);
+        WriteRequest early = new WriteRequest(
+                Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L, false);
+        Future<?> write = b.process().request(new Write(early.unless(abandoned::get)), SimSettings.TIMEOUT_MILLIS);
+        script.pass(Script.MOVE_MILLIS);
+        abandoned.set("The client closed the connection");
+        Script.Hold toB = script.hold(Calls.ALL, a, b);
+        assertThat(begin(a, Asked.put("late")).answer().isWritten()).isTrue();
+
+        accepts.release();
+        script.until("the early write has ended", write::isComplete);
+        toB.release();
+
+        assertThat(ReplicaFailures.is(write.cause(), FailureCode.OUTCOME_UNKNOWN))
+                .isTrue();
+        assertThat(script.readWithout(b).value()).isEqualTo("late");
     }
 
     /** Lets the time pass in which the silence of a busy key's node is confirmed, and one round. */
