@@ -93,6 +93,7 @@ public final class Forwarder {
         private final RetryableWrite own;
 
         private final boolean needsPaxos;
+        private final long timeoutMillis;
         private final Promise<WriteAnswer> answer = Promise.promise();
         /** Runs the write on this node once no other is left. */
         private Optional<Function<WriteRequest, Future<WriteAnswer>>> here;
@@ -110,6 +111,7 @@ public final class Forwarder {
             this.nodes = new ArrayDeque<>(nodes);
             this.here = here;
             this.last = refusal;
+            this.timeoutMillis = ports.millisUntil(request.deadlineNanos());
             this.needsPaxos = here.isPresent() || request.needsPaxos();
             if (!request.options().says(RequestFields.ID) && (needsPaxos || retryWrites) && canGiveIds()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
@@ -232,8 +234,7 @@ public final class Forwarder {
             switch (judge(failure)) {
                 case RESEND -> next();
                 case RETRY -> {
-                    // OVERLOADED means that the key's queue is too long, and rounds elsewhere would slow it further.
-                    if (nodes.poll() == null || (needsPaxos && ReplicaFailures.is(failure, FailureCode.OVERLOADED))) {
+                    if (nodes.poll() == null || (needsPaxos && isLateRefusal(failure))) {
                         nodes.clear();
                         here = Optional.empty();
                     }
@@ -242,6 +243,17 @@ public final class Forwarder {
                 case FAIL -> answer.fail(failure);
                 case UNKNOWN -> giveUp(failure);
             }
+        }
+
+        /**
+         * Whether a refusal came too late for a round elsewhere. A late OVERLOADED means that the key's queue is too
+         * long, and another round would slow it further. A round at the last moment would make the outcome unknown.
+         */
+        private boolean isLateRefusal(Throwable failure) {
+            long leftMillis = ports.millisUntil(request.deadlineNanos());
+            return leftMillis < timeoutMillis / 2
+                    && !ReplicaFailures.is(failure, FailureCode.OUTCOME_UNKNOWN)
+                    && (leftMillis < Coordinator.MIN_MILLIS || ReplicaFailures.is(failure, FailureCode.OVERLOADED));
         }
 
         private Next judge(Throwable failure) {

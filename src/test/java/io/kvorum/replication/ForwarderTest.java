@@ -83,6 +83,34 @@ class ForwarderTest {
     }
 
     @Test
+    void write_runs_here_if_the_connections_to_its_home_are_all_in_use() {
+        forwardOrRun(add(ADD), "node1");
+        replicas.failForward(FailureCode.OVERLOADED);
+
+        assertThat(ranHere).hasSize(1);
+    }
+
+    @Test
+    void write_that_timed_out_in_the_queue_of_its_home_starts_no_competing_round() {
+        Future<WriteAnswer> write = forwardOrRun(add(ADD), "node1");
+        time.advance(DEADLINE * 2 / 3);
+        replicas.failForward(FailureCode.OVERLOADED);
+
+        assertThat(failure(write)).isEqualTo(FailureCode.OVERLOADED);
+        assertThat(ranHere).isEmpty();
+    }
+
+    @Test
+    void refusal_at_the_last_moment_stays_definite() {
+        Future<WriteAnswer> write = forwardOrRun(add(ADD), "node1");
+        time.advance(DEADLINE - 20);
+        replicas.failForward(FailureCode.VOTERS_UNAVAILABLE);
+
+        assertThat(failure(write)).isEqualTo(FailureCode.VOTERS_UNAVAILABLE);
+        assertThat(ranHere).isEmpty();
+    }
+
+    @Test
     void plain_write_is_not_repeated() {
         WriteRequest put = new WriteRequest("k", Value.text("v"), RequestOptions.NONE, time.nanosIn(DEADLINE), false);
         Future<WriteAnswer> write = forwarder.forward(put, List.of("node1", "node2"), null);
