@@ -227,6 +227,15 @@ public final class History {
         key(key).purge(deletedMillis, gone);
     }
 
+    /**
+     * A node is short of space, so the deletes until now may be purged at any time. For real processes, whose purges nobody reports.
+     *
+     * @param nowMillis the latest timestamp that a delete of unknown outcome can have
+     */
+    public synchronized void deletesMayBePurged(long nowMillis) {
+        keys.values().forEach(key -> key.deletesMayBePurged(nowMillis));
+    }
+
     /** A node on old files has set this value of the key aside. */
     public synchronized void setAside(String key, String value) {
         judge(() -> key(key).checkSetAside(value, n / 2 + 1));

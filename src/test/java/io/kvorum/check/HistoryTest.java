@@ -71,6 +71,19 @@ class HistoryTest {
     }
 
     @Test
+    void early_purge_excuses_only_the_writes_before_a_delete() {
+        put(lww, "one", NOTHING, clock(1, 0), 10);
+        put(lww, null, NOTHING, clock(2, 0), 20);
+        lww.deletesMayBePurged(1_000);
+        read(lww, Seen.NOTHING);
+        lww.verify();
+        put(lww, "two", NOTHING, clock(0, 1), 30);
+        lww.deletesMayBePurged(1_000);
+        read(lww, Seen.NOTHING);
+        assertBroken(lww, Promise.READS_SEE_ACKNOWLEDGED_WRITES);
+    }
+
+    @Test
     void read_that_knows_nothing_of_an_acknowledged_write_is_wrong() {
         put(lww, "one", NOTHING, clock(1, 0), 10);
         read(lww, Seen.NOTHING);

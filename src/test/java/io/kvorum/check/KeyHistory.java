@@ -38,6 +38,9 @@ final class KeyHistory {
     /** Whether some values of the key end by themselves. */
     private boolean forgetful;
 
+    /** Whether a purge may come at any time, without being reported. */
+    private boolean mayLoseTombstone;
+
     KeyHistory(String key, ConflictPolicy policy, History.Ends ends) {
         this.key = key;
         this.policy = policy;
@@ -214,6 +217,16 @@ final class KeyHistory {
         forgetShown();
     }
 
+    /** See {@link History#deletesMayBePurged}. */
+    void deletesMayBePurged(long nowMillis) {
+        for (Operation delete : operations) {
+            if (delete.value == null && delete.outcome != Operation.Outcome.NOT_APPLIED) {
+                purge(delete.timestamp == null ? nowMillis : delete.timestamp.millis(), false);
+                mayLoseTombstone = true;
+            }
+        }
+    }
+
     void purgedValuesMayReturn() {
         mayReturnMillis = forgottenMillis;
     }
@@ -306,7 +319,10 @@ final class KeyHistory {
             return;
         }
         for (Seen earlier : shown.subList(0, Math.max(0, readsShown - forgotten))) {
-            if (!Operation.includes(seen.clock(), earlier.clock())) {
+            boolean mayBePurged = mayLoseTombstone
+                    && earlier.items().stream()
+                            .allMatch(item -> item.timestamp().millis() <= forgottenMillis);
+            if (!mayBePurged && !Operation.includes(seen.clock(), earlier.clock())) {
                 throw new Violation(
                         Promise.READS_NEVER_GO_BACK,
                         "Key " + key + " shows " + seen + " after a read had shown " + earlier);

@@ -136,6 +136,7 @@ final class Nemesis {
         boolean toTheLastByte = strike.amount() % 2 == 0;
         boolean andKilled = strike.amount() / 2 % 2 == 0;
         long refusedBefore = writes(node, "disk_full");
+        expectEarlyPurge();
         cluster.smallDisk().fill(toTheLastByte ? 0 : NemesisSettings.DISK_RESERVE / 2);
         node.until("without room", () -> writes(node, "disk_full") > refusedBefore);
         clients.awaitCalls(strike.calls());
@@ -144,11 +145,24 @@ final class Nemesis {
             happened(Strike.Kind.KILL);
         }
         cluster.smallDisk().free();
+        expectEarlyPurge();
         if (andKilled) {
             node.start();
         }
         long doneBefore = writes(node, NemesisClient.Result.DONE.name());
         node.until("taking writes again", () -> writes(node, NemesisClient.Result.DONE.name()) > doneBefore);
+    }
+
+        try {
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A full node purges tombstones that are some twenty seconds old, and a read then knows nothing of what they deleted. */
+    private void expectEarlyPurge() {
+        cluster.history().deletesMayBePurged(System.currentTimeMillis() + NemesisSettings.MAX_SKEW_MILLIS);
     }
 
     private long writes(NemesisNode node, String heard) {
