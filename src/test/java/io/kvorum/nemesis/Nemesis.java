@@ -153,13 +153,6 @@ final class Nemesis {
         node.until("taking writes again", () -> writes(node, NemesisClient.Result.DONE.name()) > doneBefore);
     }
 
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** A full node purges tombstones that are some twenty seconds old, and a read then knows nothing of what they deleted. */
     private void expectEarlyPurge() {
         cluster.history().deletesMayBePurged(System.currentTimeMillis() + NemesisSettings.MAX_SKEW_MILLIS);
