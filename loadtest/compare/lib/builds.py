@@ -1,20 +1,21 @@
-"""The processor time of a PUT and a GET beside that of other builds of Kvorum, to a percent or two.
+"""The processor time of a request beside that of other builds of Kvorum, to a percent or two.
 
 A shared machine changes its speed from one second to the next by more than the difference that is looked for. So all builds are
 loaded at once, and their servers take turns on one core, a few milliseconds each.
 """
 
 import contextlib
+import dataclasses
 import os
 import statistics
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from fill import fill
-from generators import wrk_command, wrk_result
+from generators import with_its_keys, wrk_command, wrk_result
 from machine import Failure, ended, start_client
 from measure import load_of
 from report import progress, table
@@ -22,6 +23,9 @@ from subjects import Kvorum1, Kvorum3
 
 CONNECTIONS = 64
 OPS = ("PUT", "GET")
+DEFAULTS = {"ops": list(OPS)}
+# Where a conditional write runs depends on the node that gets it, so every node gets these.
+AT_EVERY_NODE = ("CREATE", "ADD_TO_ONE")
 # A snapshot would fall into the round of one build and not of the other.
 SETTINGS = ["snapshot.intervalSeconds=86400"]
 # The JVMs have settled when their compilers take less than this share of their time.
@@ -39,7 +43,7 @@ def run(context: Any) -> None:
         given = [{"jar": jar, "prefix": f"build{i}-", "settings": SETTINGS} for i, jar in enumerate(jars)]
         kinds = [type(kind.__name__, (kind,), each) for each in given]
         starts = [one_start(context, kinds, number) for number in range(options.starts)]
-        cells += [{"subject": kind.name, "op": op, "cpu_us": [each for start in starts for each in start[op]]} for op in OPS]
+        cells += [{"subject": kind.name, "op": op, "cpu_us": [each for start in starts for each in start[op]]} for op in options.ops]
         context.save({"jars": [str(jar) for jar in jars], "cells": cells})
     show(cells, jars)
 
@@ -54,16 +58,16 @@ def one_start(context: Any, kinds: list[Any], number: int) -> dict[str, list[lis
     options = context.options
     # The builds take turns in being the first to start.
     order = [(number + i) % len(kinds) for i in range(len(kinds))]
-    measured: dict[str, list[list[float]]] = {op: [] for op in OPS}
+    measured: dict[str, list[list[float]]] = {op: [] for op in options.ops}
     with context.started_together([kinds[i] for i in order]) as subjects:
         for subject in subjects:
             fill(subject, options.keys, options.value_bytes, 256)
         # In a quick run the compilers never rest, and those of many JVMs would leave no time to requests.
         if not options.quick:
             favour_compilers(subjects)
-        settle(subjects, options)
+        settle(subjects, options, options.ops)
         with contextlib.nullcontext() if options.quick else on_one_core(subjects):
-            for op in OPS * options.rounds:
+            for op in options.ops * options.rounds:
                 found = costs(subjects, load_of(options, op, CONNECTIONS), options.seconds)
                 measured[op].append([found[order.index(i)] for i in range(len(kinds))])
                 told = ", ".join(f"{kind.name} {us:.2f} µs" for kind, us in zip(kinds, measured[op][-1], strict=True))
@@ -80,11 +84,11 @@ def favour_compilers(subjects: list[Any]) -> None:
                     os.setpriority(os.PRIO_PROCESS, int(thread.name), NICE)
 
 
-def settle(subjects: list[Any], options: Any) -> None:
+def settle(subjects: list[Any], options: Any, ops: Sequence[str] = OPS) -> None:
     """Until its compilers rest, a JVM differs from its twin by a third."""
     for _ in range(1 if options.quick else MOST_WARMUPS):
         before = [(compiling_seconds(subject), all_seconds(subject)) for subject in subjects]
-        for op in OPS:
+        for op in ops:
             load_all(subjects, load_of(options, op, CONNECTIONS), options.warmup)
         share = max(
             (compiling_seconds(subject) - compiled) / (all_seconds(subject) - used)
@@ -111,21 +115,32 @@ def on_one_core(subjects: list[Any]) -> Iterator[None]:
         os.sched_setaffinity(0, cores)
 
 
-def load_all(subjects: list[Any], load: Any, seconds: int) -> list[dict[str, Any]]:
+def load_all(subjects: list[Any], load: Any, seconds: int) -> list[list[dict[str, Any]]]:
+    """For each subject the results of its load generators."""
     with contextlib.ExitStack() as running:
-        commands = [wrk_command(subject, load, seconds, 1) for subject in subjects]
-        clients = [running.enter_context(ended(start_client(command, stdout=subprocess.PIPE))) for command in commands]
-        return [wrk_result(client.communicate(timeout=seconds + 60)[0], load) for client in clients]
+        clients = [
+            [running.enter_context(ended(start_client(command, stdout=subprocess.PIPE))) for command in commands_of(subject, load, seconds)]
+            for subject in subjects
+        ]
+        return [[wrk_result(client.communicate(timeout=seconds + 60)[0], load) for client in each] for each in clients]
+
+
+def commands_of(subject: Any, load: Any, seconds: int) -> list[list[Any]]:
+    nodes = len(subject.servers) if load.op in AT_EVERY_NODE else 1
+    share = dataclasses.replace(load, connections=load.connections // nodes)
+    return [wrk_command(subject, with_its_keys(share), seconds, 1, subject.url_of(node)) for node in range(nodes)]
 
 
 def costs(subjects: list[Any], load: Any, seconds: int) -> list[float]:
     """Microseconds of all servers of each for a request, without the compilers, whose work ends and is no request's."""
     before = [all_seconds(subject) - compiling_seconds(subject) for subject in subjects]
     found = []
-    for subject, result, began in zip(subjects, load_all(subjects, load, seconds), before, strict=True):
-        if result["failed"] > 0 or result["requests"] == 0:
-            raise Failure(f"{subject.jar or subject.name}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
-        found.append(1e6 * (all_seconds(subject) - compiling_seconds(subject) - began) / result["requests"])
+    for subject, results, began in zip(subjects, load_all(subjects, load, seconds), before, strict=True):
+        for result in results:
+            if result["failed"] > 0 or result["requests"] == 0:
+                raise Failure(f"{subject.jar or subject.name}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
+        requests = sum(result["requests"] for result in results)
+        found.append(1e6 * (all_seconds(subject) - compiling_seconds(subject) - began) / requests)
     return found
 
 

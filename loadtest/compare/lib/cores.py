@@ -82,7 +82,7 @@ def one_round(subjects: list[Any], load: Any, wrks: int, number: int, options: A
 
 def turn(subject: Any, load: Any, wrks: int, seconds: int) -> dict[str, float]:
     home, used, began = home_seconds(subject), working_seconds(subject), time.monotonic()
-    results = builds.load_all([subject] * wrks, load, seconds)
+    results = [result for (result,) in builds.load_all([subject] * wrks, load, seconds)]
     elapsed, used = time.monotonic() - began, working_seconds(subject) - used
     homes = [after - before for before, after in zip(home, home_seconds(subject), strict=True)]
     if any(result["failed"] > 0 or result["requests"] == 0 for result in results):

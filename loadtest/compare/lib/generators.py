@@ -20,7 +20,7 @@ BATCH_KEYS = 100
 TTL_SECONDS = 60
 WRK_ARGUMENTS = {"LIST": [f"page={PAGE_KEYS}"], "EXPIRE": [f"query=?ttl={TTL_SECONDS}s"], "BATCH": [f"batch={BATCH_KEYS}"], "CREATE": ["create=1"]}
 WRK_ARGUMENTS["CREATE_EXPIRING"] = WRK_ARGUMENTS["CREATE"] + WRK_ARGUMENTS["EXPIRE"]
-WRK_ARGUMENTS["ADD"] = ["add=1"]
+WRK_ARGUMENTS["ADD"] = WRK_ARGUMENTS["ADD_TO_ONE"] = ["add=1"]
 ETCD_FLAGS = {"CREATE": ["-create"], "ADD": ["-add"], "ADD_TO_ONE": ["-add"]}
 # The pages of spring/Shop.java.
 PUTS.update(LOGGED_IN=0, CACHE_HIT=0)
@@ -46,9 +46,9 @@ class Load:
     rate: int | None = None
 
 
-def wrk_command(subject, load, seconds, seed):
+def wrk_command(subject, load, seconds, seed, url=None):
     command = ["wrk", "-t1", f"-c{load.connections}", f"-d{seconds}s", "--timeout", f"{TIMEOUT_SECONDS}s"]
-    command += ["-s", WRK / "requests.lua", subject.url, "--", f"prefix={load.prefix}", *subject.credentials()]
+    command += ["-s", WRK / "requests.lua", url or subject.url, "--", f"prefix={load.prefix}", *subject.credentials()]
     command += [f"keys={load.keys}", f"bytes={load.value_bytes}", f"puts={PUTS[load.op]}", f"seed={seed}"]
     command += WRK_ARGUMENTS.get(load.op, [])
     if load.rate is not None:
@@ -123,12 +123,16 @@ def java_load(subject: Any, load: Load, seconds: int) -> dict[str, Any]:
     }
 
 
+def with_its_keys(load: Load) -> Load:
+    """Creates get names that no run had, and adds get their one key."""
+    if load.op == "CREATE":
+        return dataclasses.replace(load, prefix=f"new{next(RUNS)}-")
+    return dataclasses.replace(load, prefix="busy-", keys=1) if load.op == "ADD_TO_ONE" else load
+
+
 def timed(subject, load, seconds, seed):
     """A load of so many seconds, from the generator that speaks the store's protocol."""
-    if load.op == "CREATE":
-        load = dataclasses.replace(load, prefix=f"new{next(RUNS)}-")
-    if load.op == "ADD_TO_ONE":
-        load = dataclasses.replace(load, prefix="busy-", keys=1)
+    load = with_its_keys(load)
     if subject.load == "java":
         return java_load(subject, load, seconds)
     return (etcd_load if subject.load == "etcd" else wrk)(subject, load, seconds, seed)
