@@ -56,41 +56,6 @@ public record NodeStatus(
     /** The node is not taking part yet, or does not yet know whether it holds all its key ranges. */
     public static final String STARTING = "starting";
 
-    /** A status with only the basic figures and the voting status. All other components are null. */
-    public NodeStatus(
-            String state,
-            String version,
-            Long level,
-            long epoch,
-            Long keys,
-            Long diskUsedBytes,
-            Long diskFreeBytes,
-            Long memoryUsedBytes,
-            Long memoryLimitBytes,
-            VotingStatus voting) {
-        this(
-                state,
-                version,
-                level,
-                epoch,
-                keys,
-                diskUsedBytes,
-                diskFreeBytes,
-                memoryUsedBytes,
-                memoryLimitBytes,
-                voting,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /** Whether the node's records are limited by its disk rather than by its memory. */
     public boolean hasRecordsOnDisk() {
         return storage != null && "disk".equals(storage.engine());

@@ -13,6 +13,7 @@ import io.kvorum.cluster.ServedRequests.Counts;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.VotingStatus;
+import io.kvorum.testing.NodeStatuses;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -48,7 +49,7 @@ class StatusCodecTest {
                 List.of(new QuotaStatus("a/", 40L, 1, 2, true), new QuotaStatus("", null, 3, 4, false)),
                 1L,
                 new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")));
-        NodeStatus unknown = new NodeStatus("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
+        NodeStatus unknown = NodeStatuses.basic("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))
                 .isEqualTo(unknown);
@@ -58,7 +59,7 @@ class StatusCodecTest {
     void other_versions_may_say_more_and_less() throws MalformedRecordException {
         Buffer body = Buffer.buffer("{\"moons\":[1],\"state\":\"moving\",\"epoch\":7,\"keys\":\"many\"}");
         assertThat(StatusCodec.decode(body))
-                .isEqualTo(new NodeStatus("moving", null, null, 7, null, null, null, null, null, null));
+                .isEqualTo(NodeStatuses.basic("moving", null, null, 7, null, null, null, null, null, null));
     }
 
     @Test
@@ -84,7 +85,7 @@ class StatusCodecTest {
         String requests = "{\"read\":" + counts + ",\"write\":" + counts + ",\"batch\":" + counts + "}";
         Buffer body = Buffer.buffer("{\"state\":\"up\",\"epoch\":7,\"requests\":" + requests + "}");
         assertThat(StatusCodec.decode(body))
-                .isEqualTo(new NodeStatus("up", null, null, 7, null, null, null, null, null, null));
+                .isEqualTo(NodeStatuses.basic("up", null, null, 7, null, null, null, null, null, null));
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.RingMembers;
+import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class MovePlanTest {
     private static final long MIB = 1 << 20;
 
     private static NodeStatus status(long usedMib, long limitMib, long freeMib) {
-        return new NodeStatus(
+        return NodeStatuses.basic(
                 NodeStatus.UP, null, null, 1, null, null, freeMib * MIB, usedMib * MIB, limitMib * MIB, null);
     }
 

@@ -39,6 +39,7 @@ import io.kvorum.sim.runtime.SimLoop;
 import io.kvorum.sim.runtime.SimStoreThread;
 import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
+import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.SimTables;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -214,7 +215,7 @@ public final class SimProcess {
     private Future<NodeStatus> status() {
         return ports.bus()
                 .ask(new StorageMessages.GetStats(), REQUEST_GRACE_MILLIS)
-                .map(stats -> new NodeStatus(
+                .map(stats -> NodeStatuses.basic(
                         NodeStatus.UP,
                         null,
                         null,
