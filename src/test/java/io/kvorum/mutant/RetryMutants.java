@@ -17,7 +17,10 @@ final class RetryMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("receipt-not-stored", "A round applies a write with an id and stores no receipt.")
-                    .in(BATCH, "receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt));", "")
+                    .in(
+                            BATCH,
+                            "receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));",
+                            "")
                     .caughtByTest(SCHEDULES + "twins_that_share_a_round_count_once", "two attempts must arrive"),
             Mutant.of("receipts-not-carried-on", "A round without an id drops the receipts that it found.")
                     .in("replication/paxos/Proposer.java", "if (!change.hasReceipts() &&", "if (change == null &&")

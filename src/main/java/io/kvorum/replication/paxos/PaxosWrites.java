@@ -1,5 +1,6 @@
 package io.kvorum.replication.paxos;
 
+import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Forwarder;
 import io.kvorum.replication.Layout;
@@ -61,6 +62,14 @@ final class PaxosWrites {
         // A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it.
         boolean isRepeatable = hasId && !request.forwarded();
         int place = replicas.nodes().indexOf(context.settings().self());
+        // A replica that is still receiving the key may be unable to finish a round, so the forwarder should try the
+        // next.
+        KvorumException receiving = context.members().readGate().refusal(request.key());
+        List<String> behind =
+                replicas.nodes().subList(place + 1, replicas.nodes().size());
+        if (request.forwarded() && receiving != null && !responsive(behind).isEmpty()) {
+            return Future.failedFuture(receiving);
+        }
         if (request.forwarded() || place < 0 || replicas.nodes().size() == 1) {
             return writeHere(request, isRepeatable);
         }

@@ -83,9 +83,9 @@ final class ReceiptAnswers {
                 showsNumber ? found.value() : null);
     }
 
-    /** What the key keeps of a receipt. */
-    static Receipt stored(Receipt whole) {
-        return whole.value() == null || whole.value().bytes().length <= LARGEST_VALUE
+    /** What the key keeps of a receipt. A taken value is worth its space only if a repeat can come and ask for it. */
+    static Receipt stored(Receipt whole, boolean mayBeRepeated) {
+        return whole.value() == null || (mayBeRepeated && whole.value().bytes().length <= LARGEST_VALUE)
                 ? whole
                 : new Receipt(
                         whole.checksum(), whole.applied(), whole.timestamp(), whole.dot(), whole.expiresMillis(), null);

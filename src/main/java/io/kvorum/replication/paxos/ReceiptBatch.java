@@ -214,7 +214,8 @@ final class ReceiptBatch implements Change {
     private static void keep(Entry entry, Receipts receipts, Receipt receipt) {
         entry.receipt = receipt;
         entry.made.add(receipt);
-        receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt));
+        boolean mayBeRepeated = entry.write.isRepeatable() || entry.request.forwarded();
+        receipts.put(entry.client, entry.birth(), ReceiptAnswers.stored(receipt, mayBeRepeated));
     }
 
     /**

@@ -18,6 +18,7 @@ import io.kvorum.sim.paxos.Script.Calls;
 import io.kvorum.sim.paxos.Script.Hold;
 import io.kvorum.sim.paxos.Script.Pending;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
@@ -84,6 +85,28 @@ class FrozenNodeSchedulesTest {
 
         assertThat(answerSoon(script.replica(replica), asked).outcome()).isEqualTo(outcome);
         assertThat(valueAfterThaw()).isEqualTo(left);
+    }
+
+    @Test
+    void home_that_is_being_rebuilt_does_not_hold_up_a_forwarded_write() {
+        answerSoon(a, Asked.create("10"));
+        a.kill();
+        a.wipe();
+        script.cut(a, c);
+        a.start();
+        script.pass(3_000);
+
+        assertThat(a.process().isReceiving()).isTrue();
+        assertThat(answerSoon(x, Asked.add(1)).outcome()).isEqualTo(Outcome.WRITTEN);
+    }
+
+    @Test
+    void take_that_runs_where_it_arrived_frees_its_value_at_once() {
+        String large = "v".repeat(900);
+        answerSoon(a, Asked.create(large));
+
+        assertThat(answerSoon(a, Asked.TAKE).value()).isEqualTo(large);
+        assertThat(Record.of(Script.KEY, script.held(a)).line().length).isLessThan(large.length());
     }
 
     @Test

@@ -170,6 +170,12 @@ public final class Script {
         return others.get(number + 1);
     }
 
+    /** No call of any kind passes between the two from now on. */
+    void cut(SimNode one, SimNode other) {
+        cluster.network().link(one.id(), other.id()).cut = true;
+        cluster.network().link(other.id(), one.id()).cut = true;
+    }
+
     /** Of several holds that apply to a call, the oldest gets it. */
     Hold hold(Calls calls, SimNode from, SimNode... to) {
         return hold((sender, call) -> sender.equals(from.id())
