@@ -10,6 +10,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class CapacityTest implements MovePorts {
         long used = Math.round(membership.ring().rangesOf(node.id()).share() * 100 * MIB);
         return reachable(node.id())
                 ? Future.succeededFuture(
-                        new NodeStatus(NodeStatus.UP, null, null, 1, null, null, null, used, limitBytes, null))
+                        NodeStatuses.basic(NodeStatus.UP, null, null, 1, null, null, null, used, limitBytes, null))
                 : Future.failedFuture("down");
     }
 

@@ -3,21 +3,29 @@ package io.kvorum.sim.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
 import io.kvorum.check.Told.Outcome;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.paxos.Script.Calls;
 import io.kvorum.sim.paxos.Script.Hold;
 import io.kvorum.sim.paxos.Script.Pending;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
+import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +85,50 @@ class FrozenNodeSchedulesTest {
 
         assertThat(answerSoon(script.replica(replica), asked).outcome()).isEqualTo(outcome);
         assertThat(valueAfterThaw()).isEqualTo(left);
+    }
+
+    @Test
+    void home_that_is_being_rebuilt_does_not_hold_up_a_forwarded_write() {
+        answerSoon(a, Asked.create("10"));
+        a.kill();
+        a.wipe();
+        script.cut(a, c);
+        a.start();
+        script.pass(3_000);
+
+        assertThat(a.process().isReceiving()).isTrue();
+        assertThat(answerSoon(x, Asked.add(1)).outcome()).isEqualTo(Outcome.WRITTEN);
+    }
+
+    @Test
+    void take_that_runs_where_it_arrived_frees_its_value_at_once() {
+        String large = "v".repeat(900);
+        answerSoon(a, Asked.create(large));
+
+        assertThat(answerSoon(a, Asked.TAKE).value()).isEqualTo(large);
+        assertThat(Record.of(Script.KEY, script.held(a)).line().length).isLessThan(large.length());
+    }
+
+    @Test
+    void preempted_write_is_not_repeated_once_its_caller_has_left() {
+        answerSoon(a, Asked.create("10"));
+        AtomicReference<String> abandoned = new AtomicReference<>();
+        Script.Hold accepts = script.hold(Calls.WRITES, b, a, c);
+        WriteRequest early = new WriteRequest(
+                Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L, false);
+        Future<?> write = b.process().request(new Write(early.unless(abandoned::get)), SimSettings.TIMEOUT_MILLIS);
+        script.pass(Script.MOVE_MILLIS);
+        abandoned.set("The client closed the connection");
+        Script.Hold toB = script.hold(Calls.ALL, a, b);
+        assertThat(begin(a, Asked.put("late")).answer().isWritten()).isTrue();
+
+        accepts.release();
+        script.until("the early write has ended", write::isComplete);
+        toB.release();
+
+        assertThat(ReplicaFailures.is(write.cause(), FailureCode.OUTCOME_UNKNOWN))
+                .isTrue();
+        assertThat(script.readWithout(b).value()).isEqualTo("late");
     }
 
     /** Lets the time pass in which the silence of a busy key's node is confirmed, and one round. */
@@ -198,12 +250,12 @@ class FrozenNodeSchedulesTest {
         Pending first = begin(x, Asked.add(1));
         a.pause();
         script.pass(SOON_MILLIS);
-        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("2");
+        assertThat(answerSoon(x, Asked.add(2)).value()).isEqualTo("3");
 
         a.resume();
         writes.release();
 
-        assertThat(first.answer().value()).isEqualTo("3");
+        assertThat(first.answer().value()).isEqualTo("1");
         assertThat(valueAfterThaw()).isEqualTo("3");
     }
 }
