@@ -16,6 +16,7 @@ import io.kvorum.protocol.StatusCodec;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.request.RequestRules;
+import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
@@ -90,8 +91,8 @@ class Level4FormsTest {
     }
 
     private static String votes(String text) {
-        List<PaxosMessage> steps =
-                Collections.nCopies((int) text.lines().count() / 2, new PaxosMessage.Read("any", "lock"));
+        List<PaxosMessage> steps = Collections.nCopies(
+                (int) text.lines().count() / 2, new PaxosMessage.Prepare("any", "lock", HybridTimestamp.ofMillis(1)));
         return text(VoteCodec.encodeAnswer(VoteCodec.decodeAnswer(Buffer.buffer(text + "\n"), steps).stream()
                 .map(Future::result)
                 .toList()));

@@ -145,6 +145,8 @@ class RepairSchedulesTest {
     void reserved_keys_resume_after_a_cut_call() {
         found(3);
         KEYS.forEach(key -> script.client().put(1, key, "v", MoveClient.IF_ABSENT));
+        script.until("the slower source has caught up", () -> KEYS.stream()
+                .allMatch(key -> script.node(2).state(key).isReserved()));
         LongSupplier asked = () -> script.cluster().coverage().times("page of reserved keys asked");
         long before = asked.getAsLong();
 
