@@ -63,6 +63,9 @@ public final class IncarnationMonitor implements TopologyListener {
     private Topology topology;
     private Incarnations incarnations;
     private boolean confirmed;
+    /** Whether this node has been without any key range since it started. */
+    private boolean hasHeldNothing;
+
     private boolean actorSettled;
     private boolean lossUnsaved;
     private boolean saving;
@@ -364,8 +367,9 @@ public final class IncarnationMonitor implements TopologyListener {
                 .count();
         int w = topology.layout().quorumOr(configured).w();
         // A node without ranges hears from each range's possible holders before it serves that range, so a lost zone
-        // need not block it.
-        long mayMiss = readGate.holdsNothing() ? Math.max(w - 1, (others - 1) / 2) : w - 1;
+        // need not block it. That remains true if its first ranges arrive before it has heard from enough members.
+        hasHeldNothing |= readGate.holdsNothing();
+        long mayMiss = hasHeldNothing ? Math.max(w - 1, (others - 1) / 2) : w - 1;
         // All other members except as many as a write may miss, and more than can have lost their disks together with
         // this node.
         long enough = Math.min(others, Math.max(1, Math.max(w - 1, others - mayMiss)));
