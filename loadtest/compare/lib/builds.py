@@ -138,7 +138,8 @@ def costs(subjects: list[Any], load: Any, seconds: int) -> list[float]:
     for subject, results, began in zip(subjects, load_all(subjects, load, seconds), before, strict=True):
         for result in results:
             if result["failed"] > 0 or result["requests"] == 0:
-                raise Failure(f"{subject.jar or subject.name}: {result['failed']} of {result['requests']} requests failed {result['failures']}")
+                failed = f"{result['failed']} of {result['requests']} requests failed {result['failures']}"
+                raise Failure(f"{subject.jar or subject.name}: {failed}")
         requests = sum(result["requests"] for result in results)
         found.append(1e6 * (all_seconds(subject) - compiling_seconds(subject) - began) / requests)
     return found
