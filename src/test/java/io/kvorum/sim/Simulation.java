@@ -554,6 +554,8 @@ final class Simulation {
     }
 
     private void writeEverywhere() {
+        // These writes need every replica, so a stalled store would be a fault that has not been healed.
+        cluster.nodes().forEach(SimNode::endStalls);
         SimClient writer = new SimClient(cluster, "writer", random);
         for (SimNode node : cluster.nodes()) {
             if (node.isUp()) {

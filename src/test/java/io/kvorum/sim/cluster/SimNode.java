@@ -48,6 +48,7 @@ public final class SimNode {
     private final Random random;
     private KvorumConfig config;
     private SimListener listener;
+    private SimStoreThread latestStoreThread;
     private SimBuild build;
     /** The next process is of this one. */
     private SimBuild nextBuild;
@@ -116,6 +117,13 @@ public final class SimNode {
         return isUp() && listener.awaitsOperator();
     }
 
+    /** Ends the random stalls of the running process's store, if it is on disk. */
+    public void endStalls() {
+        if (latestStoreThread != null) {
+            latestStoreThread.endStalls();
+        }
+    }
+
     public KvorumConfig config() {
         return config;
     }
@@ -175,6 +183,7 @@ public final class SimNode {
         EngineType engine = ownMemory == null ? cluster.tuning().engine(random) : EngineType.MEMORY;
         SimStoreThread storeThread =
                 engine == EngineType.DISK ? new SimStoreThread(loop, random, cluster.coverage()) : null;
+        latestStoreThread = storeThread;
         // Half of all lives are without a loop that can.
         disk.overwriteOn(random.nextBoolean() && storeThread == null ? loop.kernel() : null);
         disk.refuseOverwrites(() -> random.nextInt(REFUSED_OVERWRITES) == 0);

@@ -25,11 +25,17 @@ public final class SimStoreThread implements Scheduler, Executor {
     private final Coverage coverage;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isInTask;
+    private boolean stalls = true;
 
     public SimStoreThread(SimLoop process, Random random, Coverage coverage) {
         this.process = process;
         this.random = random;
         this.coverage = coverage;
+    }
+
+    /** From now on neither the thread nor its readers stall. Two stalls in a row can outlast a short peer timeout. */
+    public void endStalls() {
+        stalls = false;
     }
 
     @Override
@@ -76,7 +82,7 @@ public final class SimStoreThread implements Scheduler, Executor {
     }
 
     private int stallMillis(int rarity, String what) {
-        if (random.nextInt(rarity) > 0) {
+        if (!stalls || random.nextInt(rarity) > 0) {
             return 0;
         }
         coverage.count(what);
