@@ -16,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,20 +67,24 @@ public final class RawClient {
         return post("/cluster/join", new JsonObject().put("id", id).put("address", address));
     }
 
-    /** Removes a node from the cluster, and returns the same JSON as {@link #clusterNodes()}. */
+    /**
+     * Removes a node from the cluster immediately, and returns the same JSON as {@link #clusterNodes()}. Beside a dead
+     * member, requests can then fail for a while; see {@link #leaveGracefully}.
+     */
     public Future<JsonObject> leave(String id) {
         return post("/cluster/leave", new JsonObject().put("id", id));
     }
 
     /**
-     * Removes a member immediately, even if requests may fail meanwhile or the other members lack the space for its
-     * keys. Returns the same JSON as {@link #leave}.
+     * Removes a node, unless the other members lack the space for its keys. If requests could fail otherwise, the node
+     * stays a member until the others have copied its keys, and the response names it in {@code leaving}. A cluster
+     * below level 7 treats this like {@link #leave}.
      *
-     * @param id the member's id
-     * @return the new member list
+     * @param id the node's id
+     * @return the same JSON as {@link #clusterNodes()}
      */
-    public Future<JsonObject> forceLeave(String id) {
-        return post("/cluster/leave", new JsonObject().put("id", id).put("force", true));
+    public Future<JsonObject> leaveGracefully(String id) {
+        return post("/cluster/leave", new JsonObject().put("id", id), Map.of("X-Kvorum-Graceful", "true"));
     }
 
     /**
@@ -298,7 +303,13 @@ public final class RawClient {
     }
 
     private Future<JsonObject> post(String path, JsonObject body) {
-        Map<String, String> headers = Map.of("Accept", "application/json", "Content-Type", "application/json");
+        return post(path, body, Map.of());
+    }
+
+    private Future<JsonObject> post(String path, JsonObject body, Map<String, String> moreHeaders) {
+        Map<String, String> headers = new HashMap<>(moreHeaders);
+        headers.put("Accept", "application/json");
+        headers.put("Content-Type", "application/json");
         Buffer content = body.toBuffer();
         return transport.send(
                 new HttpCall<>(

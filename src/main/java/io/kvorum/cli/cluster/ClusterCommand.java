@@ -184,7 +184,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
-            JsonObject answer = change(client -> force ? client.forceLeave(id) : client.leave(id));
+            JsonObject answer = change(client -> force ? client.leave(id) : client.leaveGracefully(id));
             if (answer.getJsonArray("leaving", new JsonArray()).contains(id)) {
                 console()
                         .tell(id + " will leave once the other members have copied its keys. Run \"kvorum cluster"

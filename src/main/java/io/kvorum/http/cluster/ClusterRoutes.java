@@ -41,8 +41,13 @@ public final class ClusterRoutes {
             "{\"id\": \"node4\", \"address\": \"host:port\"}",
             Map.of("id", Kind.TEXT, "address", Kind.TEXT));
 
-    private static final JsonShape LEAVE =
-            new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT, "force", Kind.FLAG));
+    private static final JsonShape LEAVE = new JsonShape("The body", "{\"id\": \"node4\"}", Map.of("id", Kind.TEXT));
+
+    /**
+     * Lets a leave run as a move. Released clients expect the node to be gone with the response, and released nodes
+     * refuse unknown members of the body, so this is a header.
+     */
+    private static final String GRACEFUL = "X-Kvorum-Graceful";
 
     private static final JsonShape EMPTY = new JsonShape("The body", "{}", Map.of());
 
@@ -98,9 +103,18 @@ public final class ClusterRoutes {
     public Future<Answer> leave(Exchange exchange) {
         check(exchange);
         gate.requireNoStranger(exchange);
+        boolean force = !isGraceful(exchange);
         return JsonBodies.read(exchange, LEAVE)
-                .map(fields -> new Leave(id(fields.text("id")), fields.flag("force")))
-                .compose(leave -> change(exchange, "leave", leave.id(), leave));
+                .map(fields -> id(fields.text("id")))
+                .compose(id -> change(exchange, "leave", id, new Leave(id, force)));
+    }
+
+    private static boolean isGraceful(Exchange exchange) {
+        String value = exchange.header(GRACEFUL);
+        if (value != null && !value.equals("true") && !value.equals("false")) {
+            throw new KvorumException(FailureCode.INVALID_REQUEST, "The header " + GRACEFUL + " must be true or false");
+        }
+        return "true".equals(value);
     }
 
     public Future<Answer> confirm(Exchange exchange) {

@@ -7,6 +7,7 @@ import io.kvorum.client.FakeHttpNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -208,10 +209,17 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
-    void a_forced_leave_says_so_to_the_node() {
+    void a_leave_has_the_body_that_released_nodes_accept_and_is_graceful_unless_forced() {
+        List<String> asked = new CopyOnWriteArrayList<>();
+        node.overrideWithBody((request, body) -> {
+            asked.add(body + " " + request.getHeader("X-Kvorum-Graceful"));
+            request.response().end(members.toBuffer());
+        });
+
+        run("cluster", "leave", "node5").succeeded();
         run("cluster", "leave", "node5", "--force").succeeded();
 
-        assertThat(node.lastRequest()).isEqualTo(JsonObject.of("id", "node5", "force", true));
+        assertThat(asked).containsExactly("{\"id\":\"node5\"} true", "{\"id\":\"node5\"} null");
     }
 
     @Test

@@ -102,7 +102,19 @@ class ClusterRoutesTest {
         assertThat(api.lastAsked(Join.class).member()).hasToString("node4=localhost:8083");
         RawHttp.Answer left = api.sendBody("POST", "/cluster/leave", "{\"id\":\"node4\"}");
         assertThat(left.status()).isEqualTo(200);
-        assertThat(api.lastAsked(Leave.class).id()).isEqualTo("node4");
+        assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", true));
+    }
+
+    @Test
+    void a_leave_may_run_as_a_move_only_if_the_caller_says_so() {
+        String body = "{\"id\":\"node4\"}";
+        assertProblem(api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "yes"), 400, "invalid_request");
+        assertThat(api.asked).isEmpty();
+
+        api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "true");
+        assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", false));
+        api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "false");
+        assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", true));
     }
 
     @Test
