@@ -60,6 +60,7 @@ ROWS = (
     *put_and_get("1kb-json", "JSON", 1000),
     *put_and_get("10kb-binary", "BINARY", 10_000),
     *put_and_get("10kb-unicode", "UNICODE", 10_000),
+    *put_and_get("30kb-text", "SOURCE", 30_000),
     # Many large values at once would only queue for the same processors.
     *put_and_get("100kb-json", "JSON", 100_000, callers=16),
     *put_and_get("1mb-binary", "BINARY", 1_000_000, callers=4),

@@ -15,6 +15,7 @@ final class Values {
     enum Kind {
         ASCII,
         UNICODE,
+        SOURCE,
         JSON,
         BINARY
     }
@@ -43,6 +44,7 @@ final class Values {
             switch (kind) {
                 case ASCII -> texts.add(letters(bytes, random));
                 case UNICODE -> texts.add(words(bytes, random));
+                case SOURCE -> texts.add(source(bytes, random));
                 case JSON -> texts.add(document(bytes, random));
                 case BINARY -> {
                     binaries.add(new byte[bytes]);
@@ -68,7 +70,7 @@ final class Values {
 
     private void put(int number) {
         switch (kind) {
-            case ASCII, UNICODE -> store.putText(prefix + number, texts.get(number % DIFFERENT_VALUES));
+            case ASCII, UNICODE, SOURCE -> store.putText(prefix + number, texts.get(number % DIFFERENT_VALUES));
             case JSON -> store.putJson(prefix + number, texts.get(number % DIFFERENT_VALUES));
             case BINARY -> store.putBytes(prefix + number, binaries.get(number % DIFFERENT_VALUES));
         }
@@ -97,6 +99,19 @@ final class Values {
             written += word.getBytes(UTF_8).length + 1;
         }
         return text.toString();
+    }
+
+    /** Lines of a configuration file. JSON escapes about one character in seven, at irregular distances. */
+    private static String source(int bytes, Random random) {
+        StringBuilder text = new StringBuilder();
+        while (text.length() < bytes) {
+            String name = letters(3 + random.nextInt(10), random);
+            String value = letters(1 + random.nextInt(20), random);
+            text.append(" ".repeat(2 * random.nextInt(4)));
+            text.append(random.nextInt(4) == 0 ? name + " = " + random.nextInt(10_000) : '"' + name + "\": \"" + value + "\",");
+            text.append('\n');
+        }
+        return text.substring(0, bytes);
     }
 
     /** Many short members, as an application's documents have. */
