@@ -14,6 +14,9 @@ import java.util.List;
 final class BodyParts {
     private static final int WRITTEN_TOGETHER = 64 * 1024;
 
+    /** Parts of this average size cost more to copy than to wrap. */
+    private static final int WRAPPED_BYTES = 4 * 1024;
+
     private BodyParts() {}
 
     /** Writes the parts and ends the response. */
@@ -55,6 +58,9 @@ final class BodyParts {
         if (parts.size() == 1) {
             // A part is never modified, so it need not be copied.
             return VertxNetty.wrap(parts.get(0), 0, length);
+        }
+        if (length / parts.size() >= WRAPPED_BYTES) {
+            return VertxNetty.wrap(parts);
         }
         Buffer joined = Buffer.buffer(length);
         parts.forEach(joined::appendBytes);

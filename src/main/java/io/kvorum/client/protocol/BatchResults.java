@@ -30,6 +30,8 @@ public final class BatchResults {
     private long length;
     private int depth;
     private boolean inText;
+
+    /** Whether the last chunk ended with the backslash of an escape. */
     private boolean escaped;
 
     /**
@@ -52,13 +54,11 @@ public final class BatchResults {
     public void add(byte[] piece) {
         int from = 0;
         for (int at = 0; at < piece.length; at++) {
-            if (inText && !escaped) {
-                at = Math.min(ByteScan.verbatimEnd(piece, at, piece.length), piece.length - 1);
-            }
             byte next = piece[at];
-            if (inText) {
-                inText = escaped || next != '"';
-                escaped = !escaped && next == '\\';
+            if (escaped) {
+                escaped = false;
+            } else if (inText) {
+                at = skipText(piece, at);
             } else if (next == '"') {
                 inText = true;
             } else if (next == '{' && depth++ == 0) {
@@ -70,6 +70,14 @@ public final class BatchResults {
         if (depth > 0) {
             gather(piece, from, piece.length);
         }
+    }
+
+    /** Returns the index of the string's closing quote, or the chunk's length if the string goes on in the next chunk. */
+    private int skipText(byte[] piece, int from) {
+        int end = ByteScan.closingQuote(piece, from, piece.length);
+        inText = end == piece.length;
+        escaped = inText && ByteScan.isEscaped(piece, from, end);
+        return end;
     }
 
     private void gather(byte[] piece, int from, int to) {

@@ -92,11 +92,6 @@ public final class HttpTransport {
      */
     private static final int CHUNK_BYTES = 64 * 1024;
 
-    /**
-     * The maximum buffer that is allocated up front for a response. A larger response grows its buffer as it arrives.
-     */
-    private static final int MAX_RESERVED_BYTES = 4 << 20;
-
     /** The maximum number of watches and long polls per endpoint. Each holds a connection of its own. */
     private static final int MAX_LONG_REQUESTS = 10_000;
 
@@ -396,7 +391,7 @@ public final class HttpTransport {
     Future<HttpCall.Answer> wholeAnswer(
             Endpoint endpoint, HttpClientResponse response, String requestId, Download download) {
         Promise<HttpCall.Answer> whole = Promise.promise();
-        Buffer body = Buffer.buffer((int) Math.min(download.length, MAX_RESERVED_BYTES));
+        ResponseBody body = new ResponseBody(download.length);
         response.exceptionHandler(whole::tryFail);
         response.handler(chunk -> {
             arrived(endpoint, download, chunk.length());
@@ -404,11 +399,11 @@ public final class HttpTransport {
                 whole.tryFail(answerTooLong());
                 response.request().reset();
             } else {
-                body.appendBuffer(chunk);
+                body.add(chunk);
             }
         });
-        response.endHandler(
-                v -> whole.tryComplete(HttpCall.Answer.of(response.statusCode(), response.headers(), body, requestId)));
+        response.endHandler(v -> whole.tryComplete(
+                HttpCall.Answer.of(response.statusCode(), response.headers(), body.whole(), requestId)));
         return whole.future();
     }
 

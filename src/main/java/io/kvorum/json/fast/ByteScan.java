@@ -86,7 +86,7 @@ public final class ByteScan {
      * The index of the quote that ends a JSON string, or {@code to} if there is none. Escapes are not checked, and do
      * not slow the search down.
      *
-     * @param from the index after the opening quote
+     * @param from the index after the opening quote, or a later one that does not follow the backslash of an escape
      */
     public static int closingQuote(byte[] json, int from, int to) {
         int at = from;
@@ -110,7 +110,8 @@ public final class ByteScan {
         return to;
     }
 
-    private static boolean isEscaped(byte[] json, int from, int at) {
+    /** Whether an odd number of backslashes precedes the index {@code at}, not counting those before {@code from}. */
+    public static boolean isEscaped(byte[] json, int from, int at) {
         int row = at;
         while (row > from && json[row - 1] == '\\') {
             row--;
