@@ -174,7 +174,8 @@ public final class Levels {
     }
 
     private SpokenLevels said(String id) {
-        return id.equals(node) ? own : SpokenLevels.parse(heard.get(id));
+        String told = heard.get(id);
+        return id.equals(node) || ownText.equals(told) ? own : SpokenLevels.parse(told);
     }
 
     private int min(Collection<String> members, ToIntFunction<SpokenLevels> what) {

@@ -48,6 +48,8 @@ public final class Topology {
     private final TopologyContent content;
     private final List<Member> members;
     private final List<Member> joining;
+    private final List<String> memberIds;
+    private final List<String> nodeIds;
     private final String digest;
 
     private Topology(long epoch, TopologyContent content) {
@@ -56,8 +58,14 @@ public final class Topology {
         this.entries = content.entries();
         this.members = present(entries);
         this.joining = present(content.applicants());
+        this.memberIds = idsOf(members);
+        this.nodeIds = idsOf(nodes());
         long version = content.layout().version();
         this.digest = TopologyCodec.digest(content) + (version == 0 ? "" : "-" + version);
+    }
+
+    private static List<String> idsOf(List<Member> nodes) {
+        return List.of(nodes.stream().map(Member::id).toArray(String[]::new));
     }
 
     private static List<Member> present(SortedMap<String, MemberEntry> entries) {
@@ -156,7 +164,7 @@ public final class Topology {
 
     /** The ids of the members, sorted. */
     public List<String> memberIds() {
-        return members.stream().map(Member::id).toList();
+        return memberIds;
     }
 
     /** The members and their zones, as the input for building a ring. */
@@ -212,7 +220,7 @@ public final class Topology {
 
     /** The ids of {@link #nodes}. */
     public List<String> nodeIds() {
-        return nodes().stream().map(Member::id).toList();
+        return nodeIds;
     }
 
     /** Whether this node is the only member, and no node is joining. */

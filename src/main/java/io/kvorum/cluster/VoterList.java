@@ -69,15 +69,25 @@ public record VoterList(
     }
 
     public boolean has(Voter voter) {
-        return voters.contains(voter);
+        return voter.equals(find(voter.id()));
     }
 
     /** The voter with this id; null when there is none. */
     public Voter find(String id) {
-        return voters.stream()
-                .filter(voter -> voter.id().equals(id))
-                .findFirst()
-                .orElse(null);
+        int low = 0;
+        int high = voters.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int order = voters.get(middle).id().compareTo(id);
+            if (order == 0) {
+                return voters.get(middle);
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return null;
     }
 
     /** The voters and their zones, as the input for building a ring. */

@@ -104,10 +104,11 @@ public record Address(String host, int port) {
     }
 
     private static String canonical(String host) {
-        String lower = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        String lower =
+                host.substring(0, host.length() - (host.endsWith(".") ? 1 : 0)).toLowerCase(Locale.ROOT);
         return lower.equals("localhost")
                 ? LOOPBACK
-                : isIpv6(lower) ? ipv6(lower).getHostAddress() : lower;
+                : lower.contains(":") ? ipv6(lower).getHostAddress() : lower;
     }
 
     private static boolean isIpv4(String host) {

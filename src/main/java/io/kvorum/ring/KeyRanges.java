@@ -35,13 +35,33 @@ public final class KeyRanges {
 
     /** The keys that are in at least the given number of sets. */
     public static KeyRanges inAtLeast(int min, Collection<KeyRanges> sets) {
-        long[] starts =
-                sets.stream().flatMapToLong(set -> Arrays.stream(set.borders)).toArray();
-        return min == 0
-                ? ALL
-                : where(
-                        starts,
-                        at -> sets.stream().filter(set -> set.contains(at)).count() >= min);
+        if (min == 0) {
+            return ALL;
+        }
+        int count = sets.stream().mapToInt(KeyRanges::count).sum();
+        long[] starts = new long[count];
+        long[] ends = new long[count];
+        int filled = 0;
+        for (KeyRanges set : sets) {
+            for (int range = 0; range < set.count(); range++, filled++) {
+                starts[filled] = set.start(range);
+                ends[filled] = set.end(range);
+            }
+        }
+        Arrays.sort(starts);
+        Arrays.sort(ends);
+        // A position is in as many sets as ranges have started, less those that have ended. So it is in enough sets
+        // from the start number i + min until the end number i + 1.
+        Builder enough = new Builder();
+        long covered = 0;
+        for (int i = 0; i + min <= count; i++) {
+            long start = Math.max(covered, starts[i + min - 1]);
+            if (start < ends[i]) {
+                enough.add(start, ends[i]);
+                covered = ends[i];
+            }
+        }
+        return enough.build();
     }
 
     /**

@@ -27,7 +27,7 @@ public record Placement(int n, int vnodes) {
 
     /** The keys of which the node is a replica on the ring of these members. */
     public KeyRanges rangesOf(String node, RingMembers members) {
-        return ring(0, members).rangesOf(node);
+        return members.contains(node) ? ring(0, members).rangesOf(node) : KeyRanges.NONE;
     }
 
     /** Parses the output of {@link #toString}. Returns null for any other text. */

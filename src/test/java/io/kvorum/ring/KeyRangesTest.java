@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Seeds;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,5 +52,16 @@ class KeyRangesTest {
     @ValueSource(strings = {"1", "2-1", "1-2,2-3", "1,2", "-1", "0-4294967297", "a-b", "1-2,"})
     void other_texts_are_refused(String text) {
         assertThatThrownBy(() -> KeyRanges.parse(text)).hasMessageContaining("key ranges in ascending order");
+    }
+
+    @Test
+    void position_is_in_at_least_as_many_sets_as_contain_it_also_where_their_borders_meet() {
+        List<KeyRanges> sets = Stream.of("0-4,6-9", "4-6", "2-6,8-9", "", "0-3,5-12", "4-6")
+                .map(KeyRanges::parse)
+                .toList();
+
+        assertThat(IntStream.rangeClosed(1, 5)
+                        .mapToObj(min -> KeyRanges.inAtLeast(min, sets).toString()))
+                .containsExactly("0-12", "0-9", "2-3,4-6,8-9", "5-6", "");
     }
 }

@@ -19,7 +19,9 @@ import io.kvorum.http.exchange.Exchange;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
+import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Level;
 import io.kvorum.version.WholeNumber;
 import io.vertx.core.Future;
@@ -291,6 +293,14 @@ public final class PeerGate {
     Placement placement() {
         Layout inForce = layout.get();
         return inForce == null ? configured : inForce.ring().placement();
+    }
+
+    /** Like {@link Placement#rangesOf}, but without building a ring if these are the current members. */
+    KeyRanges rangesOf(String replica, RingMembers members) {
+        Layout inForce = layout.get();
+        return inForce != null && inForce.ring().members().equals(members)
+                ? inForce.ring().rangesOf(replica)
+                : placement().rangesOf(replica, members);
     }
 
     /**

@@ -68,7 +68,7 @@ final class TransferRoutes {
                     FailureCode.NOT_READY,
                     "The source node has just started and has not yet confirmed that its data is complete");
         }
-        Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate.placement())::contains : null;
+        Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate::rangesOf)::contains : null;
         TransferCursors cursors = cursors(asked.request());
         long wait = exchange.waitMillis(deadline);
         return bus.ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)

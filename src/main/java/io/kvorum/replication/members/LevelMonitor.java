@@ -186,10 +186,6 @@ public final class LevelMonitor implements TopologyListener {
         if (busy) {
             return;
         }
-        List<String> members = topology.memberIds();
-        int founded = levels.foundingLevel(foundingLevel);
-        int due = Math.max(levels.due(members), founded);
-        int usable = Math.max(levels.usable(members), founded);
         if (!news.isEmpty()) {
             Map<String, String> written = Map.copyOf(news);
             Levels next = levels;
@@ -197,7 +193,13 @@ public final class LevelMonitor implements TopologyListener {
                 next = next.heard(told.getKey(), told.getValue());
             }
             step(ports.save(next), next, () -> news.entrySet().removeAll(written.entrySet()));
-        } else if (due > levels.own().requires()) {
+            return;
+        }
+        List<String> members = topology.memberIds();
+        int founded = levels.foundingLevel(foundingLevel);
+        int due = Math.max(levels.due(members), founded);
+        int usable = Math.max(levels.usable(members), founded);
+        if (due > levels.own().requires()) {
             step(ports.raise(due), levels.requiring(due), () -> {});
         } else if (usable > levels.own().uses()) {
             step(ports.save(levels.using(usable)), levels.using(usable), () -> ports.risen(usable));

@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.RingMembers;
+import java.util.function.BiFunction;
 
 /**
  * A request for the records of the keys that a node replicates on the ring of {@code members}, but not on the ring of
@@ -22,8 +23,12 @@ public record TransferRequest(String node, RingMembers members, RingMembers held
         this(node, members, held, since, null);
     }
 
-    /** The requested key ranges. */
-    public KeyRanges ranges(Placement placement) {
-        return keys != null ? keys : placement.rangesOf(node, members).minus(placement.rangesOf(node, held));
+    /**
+     * The requested key ranges.
+     *
+     * @param rangesOf equivalent to {@link Placement#rangesOf}
+     */
+    public KeyRanges ranges(BiFunction<String, RingMembers, KeyRanges> rangesOf) {
+        return keys != null ? keys : rangesOf.apply(node, members).minus(rangesOf.apply(node, held));
     }
 }

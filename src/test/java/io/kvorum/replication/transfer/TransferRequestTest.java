@@ -26,7 +26,7 @@ class TransferRequestTest {
             TransferRequest request = new TransferRequest("node1", some(random), some(random), 0);
             Ring members = placement.ring(0, request.members());
             Ring held = placement.ring(0, request.held());
-            KeyRanges ranges = request.ranges(placement);
+            KeyRanges ranges = request.ranges(placement::rangesOf);
             for (int i = 0; i < 50; i++) {
                 String key = "k" + random.nextInt();
                 assertThat(ranges.contains(key))
@@ -40,9 +40,9 @@ class TransferRequestTest {
     void a_node_that_holds_nothing_asks_for_its_whole_share() {
         Placement placement = new Placement(1, 50);
         TransferRequest request = new TransferRequest("node1", FOUR, RingMembers.NONE, 0);
-        assertThat(request.ranges(placement).share())
+        assertThat(request.ranges(placement::rangesOf).share())
                 .isEqualTo(placement.ring(0, FOUR).shares().get("node1"));
-        assertThat(request.ranges(new Placement(4, 50)).share()).isOne();
+        assertThat(request.ranges(new Placement(4, 50)::rangesOf).share()).isOne();
     }
 
     @Test
@@ -50,7 +50,7 @@ class TransferRequestTest {
         RingMembers same = Rings.members("node4", "node2", "node3", "node1", "node2");
         assertThat(same).isEqualTo(FOUR);
         assertThat(new TransferRequest("node1", FOUR, same, 0)
-                        .ranges(new Placement(2, 50))
+                        .ranges(new Placement(2, 50)::rangesOf)
                         .share())
                 .isZero();
     }

@@ -36,6 +36,26 @@ public final class VoterMessages {
         VoterLists lists() {
             return rights.lists();
         }
+
+        /**
+         * An equal report that uses the other report's member list and voter lists wherever they are equal. A node
+         * compares all reports with its own at every step, and only identical lists compare in constant time.
+         */
+        Report sharingListsWith(Report other) {
+            VoterLists own = lists();
+            List<VoterList> known = other.lists().lists();
+            List<VoterList> shared = own.lists().stream()
+                    .map(list -> known.stream().filter(list::equals).findFirst().orElse(list))
+                    .toList();
+            return new Report(
+                    new VotingRights(
+                            voter(),
+                            new VoterLists(own.confirmations(), own.origin(), own.settled(), shared),
+                            rights.lacking()),
+                    members.equals(other.members) ? other.members : members,
+                    departed,
+                    readiness);
+        }
     }
 
     /**

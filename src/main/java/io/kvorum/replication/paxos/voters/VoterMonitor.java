@@ -49,6 +49,12 @@ public final class VoterMonitor {
      */
     private static final int PATIENT_BEATS = 600;
 
+    /**
+     * A step waits one millisecond for each this many nodes. Every step examines all reports, and news brings a report
+     * from every node, so a large cluster handles them together.
+     */
+    private static final int NODES_PER_STEP_MILLI = 16;
+
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 2_000;
 
@@ -169,9 +175,11 @@ public final class VoterMonitor {
 
     private Report report() {
         Topology topology = host.topology();
+        // A change of attributes alone must not end the sharing; see Report#sharingListsWith.
+        boolean hasSameMembers = told != null && told.members().equals(topology.memberIds());
         return new Report(
                 state().rights(),
-                topology.memberIds(),
+                hasSameMembers ? told.members() : topology.memberIds(),
                 topology.departed().size(),
                 host.moves().readiness());
     }
@@ -210,7 +218,7 @@ public final class VoterMonitor {
     public void advance() {
         if (!stepDue && !stopped && host.levelReached()) {
             stepDue = true;
-            host.scheduler().after(0, this::step);
+            host.scheduler().after(host.topology().nodeIds().size() / NODES_PER_STEP_MILLI, this::step);
         }
     }
 
@@ -373,7 +381,11 @@ public final class VoterMonitor {
                 .otherwiseEmpty()
                 .compose(theirs -> theirs == null || !takesPart()
                         ? Future.succeededFuture()
-                        : learn(theirs).otherwiseEmpty().map(theirs));
+                        : learn(theirs).otherwiseEmpty().map(learnt -> shared(theirs)));
+    }
+
+    private Report shared(Report theirs) {
+        return takesPart() ? theirs.sharingListsWith(report()) : theirs;
     }
 
     /**
