@@ -18,6 +18,12 @@ final class CallBacklog {
     /** At this multiple of the limit no queue grows any more, even if its peer responds. */
     private static final int HARD_LIMIT_FACTOR = 4;
 
+    /**
+     * A peer that holds less than this part of the limit is not the cause of the backlog, and is not refused for being
+     * sick or suspected. A quorum may need it: a node whose memory is full still serves reads and deletes.
+     */
+    private static final int ALLOWANCE_DIVISOR = 32;
+
     private final LongSupplier limit;
     private final BooleanSupplier isAnyPeerResponsive;
     private long bytes;
@@ -41,19 +47,28 @@ final class CallBacklog {
     /** Returns the access to this backlog for the queues of one peer. */
     PeerBatcher.Memory of(BooleanSupplier isResponsive) {
         return new PeerBatcher.Memory() {
+            private long ofPeer;
+
             @Override
             public boolean tryTake(int itemBytes, boolean mustQueue) {
                 long max = limit.getAsLong();
                 boolean isRefused = bytes > max
                         && ((mustQueue && bytes > HARD_LIMIT_FACTOR * max)
-                                || (!isResponsive.getAsBoolean() && isAnyPeerResponsive.getAsBoolean()));
-                bytes += isRefused ? 0 : itemBytes + OBJECT_BYTES;
+                                || (ofPeer > max / ALLOWANCE_DIVISOR
+                                        && !isResponsive.getAsBoolean()
+                                        && isAnyPeerResponsive.getAsBoolean()));
+                add(isRefused ? 0 : itemBytes + OBJECT_BYTES);
                 return !isRefused;
             }
 
             @Override
             public void release(int itemBytes) {
-                bytes -= itemBytes + OBJECT_BYTES;
+                add(-(itemBytes + OBJECT_BYTES));
+            }
+
+            private void add(long change) {
+                bytes += change;
+                ofPeer += change;
             }
         };
     }

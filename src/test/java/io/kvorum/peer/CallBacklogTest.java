@@ -47,12 +47,26 @@ class CallBacklogTest {
     }
 
     @Test
-    void sixteen_frozen_peers_together_hold_no_more_than_one() {
+    void sixteen_frozen_peers_hold_what_one_does_and_a_small_allowance_each() {
         assertThat(Stream.generate(() -> peer(false))
                         .limit(16)
                         .mapToLong(this::fill)
                         .sum())
-                .isEqualTo(10);
+                .isEqualTo(10 + 15);
+    }
+
+    @Test
+    void sick_peer_that_holds_little_is_called_although_others_fill_the_backlog() {
+        fill(peer(false));
+        calls.clear();
+        PeerBatcher<String, Void> sick = peer(false);
+
+        for (int i = 0; i < 20; i++) {
+            Future<Void> item = submit(sick);
+            assertThat(item.failed()).isFalse();
+            calls.remove().complete(List.of(Future.succeededFuture()));
+            assertThat(item.succeeded()).isTrue();
+        }
     }
 
     @Test
