@@ -99,7 +99,7 @@ tests:
       - alertname: KvorumPeerUnreachable
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: critical, node: node1}
+          - exp_labels: {severity: critical, job: kvorum, node: node1}
             exp_annotations:
               summary: "1 of the nodes cannot reach node1: see kvorum cluster status"
               runbook: src/docs/operate/runbook.md#a-node-cannot-reach-a-peer
@@ -396,7 +396,7 @@ tests:
       - alertname: KvorumNodesMissing
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: critical, service: lost}
+          - exp_labels: {severity: critical, job: kvorum, service: lost}
             exp_annotations:
               summary: A cluster has more members than the 1 that Prometheus finds
               runbook: src/docs/operate/runbook.md#nodes-have-vanished

@@ -14,7 +14,7 @@ groups:
       # The id and zone of each target. A node that is down reports nothing, so its last report stays while it is a member.
       - record: kvorum:node_info
         expr: >-
-          group by (namespace, service, instance, node, zone) (
+          group without () (
             kvorum_node_info
             or (
               last_over_time(kvorum:node_info[1h])
@@ -23,7 +23,7 @@ groups:
             )
           )
 
-      # The nodes of each zone that has several, if most nodes can reach none of them. KvorumZoneDown replaces their own alerts.
+      # The nodes of each zone that has several, if most nodes can reach none of them. They share one alert.
       - record: kvorum:node_in_lost_zone
         expr: >-
           kvorum:node_info
@@ -32,28 +32,27 @@ groups:
           ) < 0.5
           and on (namespace, service, zone) count by (namespace, service, zone) (kvorum:node_info) > 1
 
-      - alert: KvorumZoneDown
-        expr: count by (namespace, service, zone) (kvorum:node_in_lost_zone)
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "All {{ $value }} nodes of zone {{ $labels.zone }} are down or cut off"
-          runbook: src/docs/operate/runbook.md#a-zone-is-down
-
+      # One alert for a node, or for a whole zone. Here and below, "without" keeps the labels by which users route alerts.
       - alert: KvorumNodeDown
-        expr: up{job="kvorum"} == 0 unless on (namespace, service, instance) kvorum:node_in_lost_zone
+        expr: >-
+          up{job="kvorum"} == 0 unless on (namespace, service, instance) kvorum:node_in_lost_zone
+          or count without (instance, pod, node) (kvorum:node_in_lost_zone)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is not responding"
+          summary: >-
+            {{ with $labels.instance }}{{ . }} is not responding
+            {{- else }}Zone {{ $labels.zone }} is down or cut off, with {{ $value }} nodes{{ end }}
           runbook: src/docs/operate/runbook.md#a-node-is-down
 
       # Service discovery drops a pod that has no address, so its "up" ends and never becomes 0. Each other node has a series
       # for every member, itself included.
       - alert: KvorumNodesMissing
         expr: >-
-          count by (namespace, service) (up{job="kvorum"} or on (namespace, service, instance) kvorum:node_in_lost_zone)
-          < min by (namespace, service) (count by (namespace, service, instance) (kvorum_peer_reachable))
+          group without (instance, pod) (up{job="kvorum"}) * on (namespace, service) group_left () (
+            count by (namespace, service) (up{job="kvorum"} or on (namespace, service, instance) kvorum:node_in_lost_zone)
+            < min by (namespace, service) (count by (namespace, service, instance) (kvorum_peer_reachable))
+          )
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -71,16 +70,27 @@ groups:
           summary: "Prometheus finds no nodes{{ with $labels.service }} of {{ . }}{{ end }}"
           runbook: src/docs/operate/runbook.md#nodes-have-vanished
 
-      # One alert for each peer, however many nodes miss it. The alerts above cover a peer that Prometheus cannot scrape either,
-      # and KvorumNodeSick covers all that an isolated node misses.
-      - alert: KvorumPeerUnreachable
+      # How many nodes miss each peer, unless an alert above reports that peer. KvorumNodeSick covers all that an isolated node misses.
+      - record: kvorum:nodes_missing_peer
         expr: >-
-          count by (namespace, service, node) (
+          count without (instance, pod) (
             kvorum_peer_reachable == 0
             unless on (namespace, service, instance) (kvorum_sick{reason="isolated"} == 1 or kvorum:node_in_lost_zone)
           )
-          unless on (namespace, service, node) (kvorum:node_info unless on (namespace, service, instance) up{job="kvorum"} == 1)
-          unless on (namespace, service, node) kvorum:node_in_lost_zone
+          unless on (namespace, service, node) (
+            kvorum:node_in_lost_zone
+            or (kvorum:node_info and on (namespace, service, instance) up{job="kvorum"} == 0)
+            or (
+              (kvorum:node_info unless on (namespace, service, instance) up{job="kvorum"})
+              and on (namespace, service) ALERTS{alertname="KvorumNodesMissing"}
+            )
+          )
+
+      # One alert for each peer, with the labels of the peer's target if that is known.
+      - alert: KvorumPeerUnreachable
+        expr: >-
+          kvorum:node_info * on (namespace, service, node) group_left () sum by (namespace, service, node) (kvorum:nodes_missing_peer)
+          or on (namespace, service, node) kvorum:nodes_missing_peer
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -21,7 +21,7 @@ spec:
         - alert: KvorumPodsMissing
           expr: >-
             (count(up{job="kvorum",namespace="{{ $namespace }}",service="{{ $service }}"}) or vector(0)) < {{ int .Values.replicas }}
-            unless on () ALERTS{alertname=~"KvorumNodesMissing|KvorumZoneDown",namespace="{{ $namespace }}",service="{{ $service }}"}
+            unless on () ALERTS{alertname=~"KvorumNodesMissing|KvorumNodeDown",instance="",namespace="{{ $namespace }}",service="{{ $service }}"}
           for: 5m
           labels: {severity: critical, namespace: {{ quote $namespace }}, service: {{ $service }}}
           annotations:

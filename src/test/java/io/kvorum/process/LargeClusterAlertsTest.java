@@ -27,6 +27,18 @@ class LargeClusterAlertsTest {
     private static final String DROPS = "1 1 0x18";
     private static final String ENDS = "1 1 stale";
 
+    private static final String NODE_DOWN = "alertname='KvorumNodeDown',instance='kv17',pod='kv17'";
+    private static final String ZONE_DOWN = "alertname='KvorumNodeDown',zone='z0'";
+    private static final String MISSING = "alertname='KvorumNodesMissing'";
+    private static final String UNREACHABLE =
+            "alertname='KvorumPeerUnreachable',instance='kv17',pod='kv17',node='node17',zone='z2'";
+
+    /** The labels that all targets have, by which users route alerts. */
+    private static final String SHARED = "job='kvorum',team='shop',";
+
+    /** Series besides those of the members. */
+    private final List<Map<String, String>> otherSeries = new ArrayList<>();
+
     @TempDir
     private Path directory;
 
@@ -45,37 +57,44 @@ class LargeClusterAlertsTest {
 
     @Test
     void dead_node_is_one_alert() throws Exception {
-        expect(Fault.DEAD, node -> node == 17, "KvorumNodeDown");
-        expect(Fault.VANISHED, node -> node == 17, "KvorumNodesMissing");
+        expect(Fault.DEAD, node -> node == 17, NODE_DOWN);
+        expect(Fault.VANISHED, node -> node == 17, MISSING);
     }
 
     @Test
     void lost_zone_is_one_alert() throws Exception {
         for (Fault fault : Fault.values()) {
-            expect(fault, ZONE, "KvorumZoneDown");
+            expect(fault, ZONE, ZONE_DOWN);
         }
     }
 
     @Test
     void lost_zone_does_not_hide_a_node_of_another_zone() throws Exception {
-        expect(Fault.DEAD, ZONE.or(node -> node == 17), "KvorumZoneDown", "KvorumNodeDown");
-        expect(Fault.VANISHED, ZONE.or(node -> node == 17), "KvorumZoneDown", "KvorumNodesMissing");
+        expect(Fault.DEAD, ZONE.or(node -> node == 17), ZONE_DOWN, NODE_DOWN);
+        expect(Fault.VANISHED, ZONE.or(node -> node == 17), ZONE_DOWN, MISSING);
     }
 
     @Test
     void isolated_node_raises_no_alert_for_each_peer_that_it_misses() throws Exception {
-        expect(Fault.CUT_OFF, node -> node == 17, "KvorumNodeSick", "KvorumPeerUnreachable");
+        expect(Fault.CUT_OFF, node -> node == 17, "alertname='KvorumNodeSick',instance='kv17',pod='kv17'", UNREACHABLE);
     }
 
-    /** Expects that exactly one alert of each name fires, and no other. */
+    @Test
+    void vanished_member_is_missed_although_a_removed_node_takes_its_place_among_the_targets() throws Exception {
+        otherSeries.add(one("up", NODES + 1, "", STAYS));
+
+        expect(Fault.VANISHED, node -> node == 17, UNREACHABLE);
+    }
+
+    /** Expects that exactly the alerts with these and the shared labels fire. */
     private void expect(Fault fault, IntPredicate isHit, String... alerts) throws Exception {
         List<Map<String, Object>> samples = new ArrayList<>();
         for (String alert : alerts) {
-            samples.add(Map.of("labels", "{alertname='" + alert + "'}", "value", 1));
+            samples.add(Map.of("labels", "{severity='critical'," + SHARED + alert + "}", "value", 1));
         }
         Map<String, Object> firing = Map.of(
                 "expr",
-                "count by (alertname) (ALERTS{alertstate='firing'})",
+                "count without (alertstate) (ALERTS{alertstate='firing'})",
                 "eval_time",
                 "90m",
                 "exp_samples",
@@ -94,8 +113,8 @@ class LargeClusterAlertsTest {
         assertThat(tested.status()).as("%s: %s", fault, tested.output()).isZero();
     }
 
-    private static List<Map<String, String>> series(Fault fault, IntPredicate isHit) {
-        List<Map<String, String>> series = new ArrayList<>();
+    private List<Map<String, String>> series(Fault fault, IntPredicate isHit) {
+        List<Map<String, String>> series = new ArrayList<>(otherSeries);
         for (int node = 1; node <= NODES; node++) {
             boolean isSilent = isHit.test(node) && fault != Fault.CUT_OFF;
             series.add(one("up", node, "", !isSilent ? STAYS : fault == Fault.DEAD ? DROPS : ENDS));
@@ -116,6 +135,7 @@ class LargeClusterAlertsTest {
     }
 
     private static Map<String, String> one(String metric, int node, String labels, String values) {
-        return Map.of("series", metric + "{job='kvorum',instance='kv" + node + "'," + labels + "}", "values", values);
+        String target = SHARED + "instance='kv" + node + "',pod='kv" + node + "',";
+        return Map.of("series", metric + "{" + target + labels + "}", "values", values);
     }
 }
