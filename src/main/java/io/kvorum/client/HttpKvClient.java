@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.http.DetachedAnswers;
 import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.http.HttpCall;
@@ -9,6 +10,7 @@ import io.kvorum.client.http.SinglePayload;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.client.transport.RetryingCall;
 import io.kvorum.client.watch.HttpWatch;
@@ -105,7 +107,12 @@ final class HttpKvClient extends AbstractKvClient {
 
     @Override
     Future<KeyPage> page(KvRequest request, Duration patience) {
-        return transport.sendToAny(
+        return page(transport.choice().anyNode(), request, patience);
+    }
+
+    private Future<KeyPage> page(List<Endpoint> order, KvRequest request, Duration patience) {
+        return transport.sendTo(
+                order,
                 new SinglePayload<>(HttpRequests.of(request, HttpKvClient::pageAnswer), Payload.Policy.INSIST),
                 request.timeout(),
                 patience);
@@ -123,9 +130,13 @@ final class HttpKvClient extends AbstractKvClient {
     @Override
     public Future<Long> count(String prefix) {
         // A short list goes first to detect an outage, because its timeout is much shorter than that of a count.
-        return list(ListOptions.of(prefix).limit(1)).compose(first -> {
+        ListOptions one = ListOptions.of(prefix).limit(1);
+        return Requests.guarded(() -> {
+            List<Endpoint> order = transport.choice().anyNode();
             HttpCall<Long> call = HttpRequests.of(KvRequest.count(prefix), answer -> Answers.count(answer.json()));
-            return transport.sendToAny(new SinglePayload<>(call, Payload.Policy.ONCE), null, ListRetry.COUNTING);
+            Payload<Long> count = new SinglePayload<>(call, Payload.Policy.ONCE);
+            return ListRetry.ask(vertx, defaultTimeout, left -> page(order, KvRequest.list(one), left))
+                    .compose(first -> transport.sendTo(order, count, null, ListRetry.COUNTING));
         });
     }
 

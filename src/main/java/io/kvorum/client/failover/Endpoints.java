@@ -249,6 +249,10 @@ public final class Endpoints {
     }
 
     private synchronized void count(Endpoint endpoint, long begunNanos, boolean silent) {
+        // A call may outlast the member's departure, and nothing would ever end the probes.
+        if (!all.contains(endpoint)) {
+            return;
+        }
         long now = nanoTime.getAsLong();
         Trouble probation = restored.remove(endpoint);
         Trouble before = probation != null && restNanos(probation, now) > 0 ? probation : troubled.get(endpoint);

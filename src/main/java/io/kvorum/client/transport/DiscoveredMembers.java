@@ -8,6 +8,7 @@ import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
@@ -63,6 +64,24 @@ final class DiscoveredMembers {
         });
     }
 
+    /**
+     * Checks the response to a probe of a discovered member.
+     *
+     * @return fails unless the response names the client's cluster
+     */
+    Future<HttpClientResponse> identified(HttpClientResponse response) {
+        return identified(response, clusterId.get());
+    }
+
+    private static Future<HttpClientResponse> identified(HttpClientResponse response, String expected) {
+        if (expected.equals(response.getHeader(ClusterId.HEADER))) {
+            return Future.succeededFuture(response);
+        }
+        response.exceptionHandler(toldElsewhere -> {});
+        response.request().connection().close();
+        return Future.failedFuture(new ForeignNodeException());
+    }
+
     private Future<Void> check(Endpoint member, HttpClientRequest request, long millis) {
         String expected = clusterId.get();
         long sentNanos = HttpTransport.nanoTime();
@@ -72,12 +91,8 @@ final class DiscoveredMembers {
                 .setURI(HealthProbe.PATH)
                 .idleTimeout(millis)
                 .send()
+                .compose(response -> identified(response, expected))
                 .compose(response -> {
-                    if (!expected.equals(response.getHeader(ClusterId.HEADER))) {
-                        response.exceptionHandler(toldElsewhere -> {});
-                        request.connection().close();
-                        return Future.failedFuture(new ForeignNodeException());
-                    }
                     transport.heard(member, response.headers(), sentNanos);
                     checked.put(request.connection(), expected);
                     return response.end().compose(ended -> nextTurn());

@@ -75,6 +75,7 @@ final class HealthProbe {
         long sentNanos = HttpTransport.nanoTime();
         request.exceptionHandler(toldElsewhere -> {})
                 .send()
+                .compose(response -> transport.identified(endpoint, response).onFailure(report::tryFail))
                 .compose(response -> {
                     transport.heard(endpoint, response.headers(), sentNanos);
                     if (response.statusCode() == 200) {

@@ -231,9 +231,9 @@ public final class HttpTransport {
         return start(new RetryingCall<>(this, call, timers, timeout, patience, null, choice.inOrder()));
     }
 
-    /** Like {@link #send(Payload, Duration, Duration)}, for a list or count, which are spread over the nodes. */
-    public <T> Future<T> sendToAny(Payload<T> call, Duration timeout, Duration patience) {
-        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, choice.anyNode()));
+    /** Like {@link #send(Payload, Duration, Duration)}, but tries these endpoints in turn, the unhealthy ones last. */
+    public <T> Future<T> sendTo(List<Endpoint> order, Payload<T> call, Duration timeout, Duration patience) {
+        return start(new RetryingCall<>(this, call, timers, timeout, patience, null, endpoints.inOrder(order)));
     }
 
     /** Sends a read of the key that a node may hold for {@code waitMillis}, in addition to the timeout. */
@@ -463,8 +463,17 @@ public final class HttpTransport {
         });
     }
 
+    private boolean isDiscovered(Endpoint endpoint) {
+        return options.discover() && !endpoints.configured().contains(endpoint);
+    }
+
+    /** Yields the response to a probe, or fails if another server has taken over a discovered member's address. */
+    Future<HttpClientResponse> identified(Endpoint endpoint, HttpClientResponse response) {
+        return isDiscovered(endpoint) ? members.identified(response) : Future.succeededFuture(response);
+    }
+
     private Future<HttpClientRequest> request(Connector pool, Endpoint endpoint, RequestOptions requestOptions) {
-        if (options.discover() && !endpoints.configured().contains(endpoint)) {
+        if (isDiscovered(endpoint)) {
             return members.request(endpoint, () -> pool.request(requestOptions), requestOptions.getConnectTimeout());
         }
         Future<HttpClientRequest> connected = pool.request(requestOptions);

@@ -197,4 +197,14 @@ class EndpointsTest {
     private void after(long millis) {
         now.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
     }
+
+    @Test
+    void a_late_failure_at_a_member_that_has_left_causes_no_probes() {
+        endpoints.use(List.of(A, B));
+
+        endpoints.failed(C, now.get());
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(endpoints.rested()).isEmpty();
+    }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.client.FakeHttpNode;
 import io.kvorum.client.FakeStore;
 import io.kvorum.client.GetOptions;
+import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.connection.Endpoint;
@@ -157,5 +158,39 @@ class DiscoveredMembersTest {
 
         assertThat(transport.endpoints().all()).noneMatch(transport.endpoints()::isInTrouble);
         assertThat(nodes).allMatch(node -> node.requests().stream().anyMatch(line -> line.contains("watch=true")));
+    }
+
+    @Test
+    void member_passes_no_probe_once_another_cluster_has_its_address(Vertx vertx) {
+        start(vertx, 2);
+        awaitEndpoints(2);
+        Endpoint member = Endpoint.parse(nodes.get(1).endpoint());
+        assertThat(await(transport.hear(member)).status()).isEqualTo(200);
+
+        identify(nodes.get(1), "theirs");
+
+        assertThat(await(transport.hear(member).map("passed").otherwise(Throwable::getMessage)))
+                .contains("does not identify itself");
+    }
+
+    @Test
+    void count_goes_to_the_node_that_its_short_list_has_tested(Vertx vertx) {
+        start(vertx, 2);
+        nodes.forEach(node -> node.route("GET /kv", 200, JsonObject.of("keys", JsonArray.of(), "count", 0)));
+        KvClient client = KvClient.http(
+                vertx,
+                KvClientOptions.of(nodes.stream().map(FakeHttpNode::endpoint).toList())
+                        .timeout(Duration.ofMinutes(1))
+                        .routeByKey(true));
+
+        for (int i = 0; i < 20; i++) {
+            await(client.count("shop/"));
+
+            assertThat(nodes).allSatisfy(node -> assertThat(node.requests().stream()
+                            .filter(line -> line.startsWith("GET /kv"))
+                            .count())
+                    .isEven());
+        }
+        await(client.close());
     }
 }
