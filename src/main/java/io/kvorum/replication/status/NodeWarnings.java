@@ -86,7 +86,8 @@ public final class NodeWarnings {
     private static String checking(List<String> ids) {
         return NodeNames.format(ids) + " may have outdated data, and "
                 + (ids.size() == 1 ? "serves no reads until it has" : "serve no reads until they have")
-                + " checked it against the other replicas. If this persists, make sure that every member is running.";
+                + " checked it against the other replicas. If this persists, make sure that every member is running, and read "
+                + (ids.size() == 1 ? "its log." : "their logs.");
     }
 
     /** The warning about set-aside keys. It names their files only after the check, because the check appends to them. */

@@ -1,5 +1,6 @@
 package io.kvorum.replication.status;
 
+import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
@@ -16,6 +17,8 @@ public final class ZoneWarnings {
     /** With fewer nodes, nobody expects a cluster of three replicas to survive two failures. */
     private static final int LARGE_CLUSTER = 6;
 
+    private static final int SUGGESTED_N = 5;
+
     private ZoneWarnings() {}
 
     /**
@@ -24,15 +27,20 @@ public final class ZoneWarnings {
      */
     public static Optional<String> missing(Layout layout) {
         Ring ring = layout.ring();
+        QuorumSpec spec = layout.spec();
+        boolean stopsLists = spec.n() - spec.r() == 1;
+        // Watches need more replicas than R if read and write quorums do not overlap.
+        boolean stopsWatches = spec.n() - spec.monotonicR() == 1 && spec.n() < SUGGESTED_N;
         boolean isExposed = ring.members().zones().isEmpty()
                 && ring.nodes().size() >= LARGE_CLUSTER
-                && layout.spec().n() - layout.spec().r() == 1;
+                && (stopsLists || stopsWatches);
         return isExposed
                 ? Optional.of("Without zones, any two failed nodes of the "
-                        + ring.nodes().size() + " stop lists and prefix watches, and requests for the keys"
-                        + " that both hold. With three zones, a whole zone may fail: set node.zone on every node, and run "
+                        + ring.nodes().size() + " stop "
+                        + (stopsLists ? "lists and prefix watches, and requests for" : "prefix watches, and writes of")
+                        + " the keys that both hold. With three zones, a whole zone may fail: set node.zone on every node, and run "
                         + COMMAND
-                        + ". Or keep more replicas with \"kvorum cluster set --n 5\".")
+                        + ". Or keep more replicas with \"kvorum cluster set --n " + SUGGESTED_N + "\".")
                 : Optional.empty();
     }
 

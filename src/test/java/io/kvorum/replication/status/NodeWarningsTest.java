@@ -74,6 +74,7 @@ class NodeWarningsTest {
         assertThat(warnings).hasSize(2);
         assertThat(warnings.get(0))
                 .startsWith("a may have outdated data")
+                .contains("and read its log.")
                 .endsWith("2 keys so far.")
                 .doesNotContain(files);
         assertThat(warnings.get(1)).startsWith("b has set aside 1 key ").contains(files.get(0), "kvorum restore FILE");

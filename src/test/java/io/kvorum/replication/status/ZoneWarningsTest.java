@@ -2,6 +2,8 @@ package io.kvorum.replication.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
 import io.kvorum.ring.Ring;
 import java.util.List;
 import java.util.Map;
@@ -76,5 +78,14 @@ class ZoneWarningsTest {
                 .singleElement()
                 .asString()
                 .startsWith("a1, a2, b1 and b2 are configured with other zones");
+    }
+
+    @Test
+    void cluster_that_reads_from_one_replica_hears_that_two_failures_stop_prefix_watches() {
+        Ring ring = Layouts.of(3, "a1 a2 b1 b2 c1 c2", false).ring();
+
+        assertThat(ZoneWarnings.missing(new Layout(ring, new QuorumSpec(3, 2, 1)))
+                        .orElse(""))
+                .startsWith("Without zones, any two failed nodes of the 6 stop prefix watches, and writes of the keys");
     }
 }

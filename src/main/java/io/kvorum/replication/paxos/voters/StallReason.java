@@ -4,6 +4,7 @@ import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterList;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -42,7 +43,7 @@ record StallReason(String text, boolean mayPass) {
         }
         if (!tally.rivals().isEmpty()) {
             return new StallReason(
-                    "A conflicting list of voting nodes was reported by " + ListFormat.format(tally.rivals())
+                    "A conflicting list of voting nodes was reported by " + NodeNames.format(tally.rivals())
                             + (lostKeys.isEmpty()
                                     ? ". It is replaced once all members are up"
                                     : ". If this persists, " + CONFIRM),
@@ -85,7 +86,7 @@ record StallReason(String text, boolean mayPass) {
     private static String awaiting(String doing, List<String> absent) {
         String waiting = absent.isEmpty()
                 ? ""
-                : " and is waiting for " + ListFormat.format(absent) + ". " + startOrRemove(absent);
+                : " and is waiting for " + NodeNames.format(absent) + ". " + startOrRemove(absent);
         return "The cluster is " + doing + waiting;
     }
 
@@ -166,7 +167,7 @@ record StallReason(String text, boolean mayPass) {
         if (silent.isEmpty()) {
             return ". To recover, " + CONFIRM;
         }
-        return ". Restart " + ListFormat.format(silent)
+        return ". Restart " + NodeNames.format(silent)
                 + (silent.size() == 1 ? " with its original data directory" : " with their original data directories")
                 + ". If that is impossible, " + CONFIRM;
     }
@@ -193,6 +194,6 @@ record StallReason(String text, boolean mayPass) {
     private static Optional<String> clause(List<String> ids, String singular, String plural, String words) {
         return ids.isEmpty()
                 ? Optional.empty()
-                : Optional.of(ListFormat.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words);
+                : Optional.of(NodeNames.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words);
     }
 }

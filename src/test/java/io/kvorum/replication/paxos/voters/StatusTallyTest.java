@@ -163,4 +163,23 @@ class StatusTallyTest {
         assertThat(Confirmation.isNeeded(tally("ab", 1, whole("a", abc), whole("b", abc), whole("x", abc)), 3))
                 .isTrue();
     }
+
+    @Test
+    void many_absent_members_are_named_by_a_few() {
+        assertThat(reason(tally("abcdefghijk", 0, whole("a", VoterLists.NONE))))
+                .contains("waiting for b, c, d and 7 more. ");
+    }
+
+    @Test
+    void report_stays_equal_and_shares_only_the_lists_that_are_equal() {
+        Report own = new Report(whole("a", abc), list("abd").ids(), 0);
+        VoterLists parsed = new VoterLists(0, abc.origin(), 1, List.of(list("abc"), list("abd")));
+        Report theirs = new Report(whole("b", parsed), list("abd").ids(), 1);
+
+        Report shared = theirs.sharingListsWith(own);
+
+        assertThat(shared).isEqualTo(theirs);
+        assertThat(shared.members()).isSameAs(own.members());
+        assertThat(shared.lists().get(1)).isSameAs(abc.inForce());
+    }
 }
