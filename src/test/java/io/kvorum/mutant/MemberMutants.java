@@ -53,7 +53,7 @@ final class MemberMutants {
                             "PRECEDENCE.compare(this, other) <= 0")
                     .caughtBySeed(1, Promise.CHANGES_OF_MEMBERS_STAY),
             Mutant.of("gate-open-before-the-ranges", "A node answers reads of ranges that it has not received.")
-                    .in(TRANSFER, "            readGate.close(held, hasLost ? ReadGate.NEVER : base.epoch());\n", "")
+                    .in(TRANSFER, "            readGate.close(held, settledEpoch);\n", "")
                     .caughtByTest(
                             "replication.transfer.RangeTransferTest", "one simulated cluster in some hundred shows it"),
             Mutant.of("empty-disk-answers-at-once", "A node answers reads before it knows that it lost nothing.")

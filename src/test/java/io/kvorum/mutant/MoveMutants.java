@@ -24,7 +24,7 @@ final class MoveMutants {
     private static final String QUORUMS_WITHOUT =
             "replication.moves.MovePlannerTest#no_move_begins_without_members_that_a_quorum_of_either_layout_needs";
     private static final String MISSED_TWO =
-            ABSENT + "member_that_missed_two_moves_serves_and_votes_at_once_while_another_one_is_dead";
+            ABSENT + "member_that_missed_two_moves_serves_and_votes_while_another_one_is_dead";
     private static final String DEAD_SUCCESSOR =
             ABSENT + "write_that_a_leaver_acknowledged_is_on_w_replicas_although_its_successor_is_dead";
     private static final String DEAD_ZONE = ABSENT + "dead_zone_is_replaced_as_in_the_runbook_and_no_call_fails";
@@ -303,9 +303,22 @@ final class MoveMutants {
                     .caughtByTest(QUORUMS_WITHOUT, "W must rise to N"),
             Mutant.of(
                             "absent-member-takes-itself-for-lost",
-                            "A member that was absent from a move serves no reads until it has received all its keys.")
-                    .in("replication/transfer/Holdings.java", "return wasAbsent || ", "return ")
+                            "A member that was absent from a move waits for all other replicas of its keys.")
+                    .in("replication/transfer/Holdings.java", "return wasAbsent(self, settled, current)", "return false")
                     .caughtByTest(MISSED_TWO, "another member must be dead when it returns"),
+            Mutant.of("absent-member-pulls-nothing", "A member serves the ranges that it gained while it was absent.")
+                    .in(
+                            "replication/transfer/RangeTransfer.java",
+                            "gained = gainedInAbsence()",
+                            "gained = KeyRanges.NONE")
+                    .caughtByTest(
+                            ABSENT + "member_that_gained_keys_while_it_was_dead_serves_them_only_once_it_has_them",
+                            "one replica must be read before anti-entropy has run"),
+            Mutant.of("absent-member-overlooks-a-switch", "An absent member trusts keys that it lost and regained.")
+                    .in("replication/transfer/Holdings.java", "return missedOneSwitch && ", "return ")
+                    .caughtByTest(
+                            ABSENT + "member_that_was_dead_while_n_fell_and_rose_again_has_the_writes_in_between",
+                            "a member must be dead through two moves"),
             Mutant.of(
                             "absent-voter-loses-its-mark",
                             "A voter without which a list has settled takes its files for an old copy.")

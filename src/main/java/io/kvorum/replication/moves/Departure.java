@@ -2,7 +2,6 @@ package io.kvorum.replication.moves;
 
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VotingStatus;
 import io.kvorum.replication.moves.MovePlan.NodePlan;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,11 +23,12 @@ final class Departure {
 
     /**
      * Whether the planned move can finish. A member that is receiving may be waiting for one that is down, and then
-     * only an immediate removal helps it.
+     * only an immediate removal helps it. A leaver that is receiving may be removed because it never finishes.
      */
-    static boolean canMove(MovePlan plan) {
+    static boolean canMove(String leaver, MovePlan plan) {
         List<String> silent = plan.silent();
-        return plan.nodes().stream().noneMatch(Departure::cannotVote)
+        return !plan.hasBlockedVoter()
+                && busy(plan).noneMatch(leaver::equals)
                 && plan.canDoWithout(
                         silent.isEmpty()
                                 ? silent
@@ -41,10 +41,5 @@ final class Departure {
                 .filter(node -> plan.from().ring().members().contains(node.id()))
                 .filter(node -> !NodeStatus.UP.equals(node.status().state()))
                 .map(NodePlan::id);
-    }
-
-    private static boolean cannotVote(NodePlan node) {
-        VotingStatus voting = node.status().voting();
-        return voting != null && VotingStatus.WAITING.equals(voting.state());
     }
 }

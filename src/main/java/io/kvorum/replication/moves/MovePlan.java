@@ -1,6 +1,7 @@
 package io.kvorum.replication.moves;
 
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
@@ -136,6 +137,13 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
                 || (from.ring().nodes().containsAll(absent)
                         && MoveQuorums.canMoveFrom(from, absent)
                         && MoveQuorums.canMoveTo(to, absent));
+    }
+
+    /** Whether a node reports that the voter list cannot follow the members without an operator's help. */
+    boolean hasBlockedVoter() {
+        return nodes.stream()
+                .map(node -> node.status().voting())
+                .anyMatch(voting -> voting != null && VotingStatus.WAITING.equals(voting.state()));
     }
 
     /** The fraction of the next layout's copies that are new, from 0 to 1. */

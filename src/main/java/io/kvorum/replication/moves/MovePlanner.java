@@ -187,7 +187,11 @@ record MovePlanner(
                 .filter(id -> !absent.contains(id) && !canBegin(id))
                 .toList();
         if (!awaited.isEmpty()) {
-            return awaiting(awaited);
+            return wanted.leaving().containsAll(awaited) ? awaitingLeavers(awaited) : awaiting(awaited);
+        }
+        if (!reports.votersAreMembers() && !absent.isEmpty()) {
+            // A member cannot become a voter before it has responded once.
+            return awaiting(absent);
         }
         if (!reports.votersAreMembers() || !haveVotesExcept(absent)) {
             return new Wait("The cluster is still applying the last membership change", List.of());
@@ -239,6 +243,14 @@ record MovePlanner(
                         + " \"kvorum cluster leave\". To add a node immediately and copy its keys afterwards,"
                         + " use \"kvorum cluster join\"",
                 absent);
+    }
+
+    private static Wait awaitingLeavers(List<String> leavers) {
+        return new Wait(
+                "The layout change is waiting for " + ListFormat.format(leavers)
+                        + " to respond or finish receiving keys. To remove a node immediately, use"
+                        + " \"kvorum cluster leave --force\"",
+                leavers);
     }
 
     private boolean changesAnything(Move move) {

@@ -101,7 +101,8 @@ final class OperatorRequests {
 
     private void requireEnoughNodes(MovePlan plan) {
         List<String> silent = plan.silent();
-        if (!silent.isEmpty() && !(hasIndependentRanges.getAsBoolean() && plan.canDoWithout(silent))) {
+        if (!silent.isEmpty()
+                && (!hasIndependentRanges.getAsBoolean() || !plan.canDoWithout(silent) || plan.hasBlockedVoter())) {
             throw new KvorumException(FailureCode.UNAVAILABLE, FitCheck.unanswered(silent), Map.of("nodes", silent));
         }
     }
@@ -116,9 +117,9 @@ final class OperatorRequests {
         }
         LayoutChange change = LayoutChange.removing(List.of(id));
         return fit.plan(MovePlanner.move(topology, change, List.of(), present)).compose(alone -> {
-            Move move = Departure.needsMove(id, topology, alone) ? moveWithOutstanding(topology, change) : null;
+            Move move = Departure.needsMove(id, topology, alone) ? moveWithOutstanding(id, topology, alone) : null;
             return (move == null ? Future.succeededFuture(alone) : fit.plan(move)).compose(plan -> {
-                boolean moves = move != null && Departure.canMove(plan);
+                boolean moves = move != null && Departure.canMove(id, plan);
                 requireRoom(id, moves ? plan : alone);
                 return moves
                         ? elect(current -> successor(current, LayoutRequest.NONE, change), deadlineNanos)
@@ -127,8 +128,14 @@ final class OperatorRequests {
         });
     }
 
-    /** The move that fulfils this change and those requested earlier; null if there is none. */
-    private Move moveWithOutstanding(Topology topology, LayoutChange change) {
+    /**
+     * The move that removes the leaver and fulfils the earlier requests; null if there is none.
+     *
+     * @throws KvorumException MEMBER_CONFLICT if the leaver is running, and its removal would leave those requests
+     *     waiting for ever
+     */
+    private Move moveWithOutstanding(String leaver, Topology topology, MovePlan alone) {
+        LayoutChange change = LayoutChange.removing(List.of(leaver));
         if (!isCompatible(topology, LayoutRequest.NONE, change)) {
             return null;
         }
@@ -140,16 +147,26 @@ final class OperatorRequests {
                     newcomers(topology, all),
                     membership.layout().spec());
         } catch (KvorumException impossible) {
-            return null;
+            if (outstanding(topology).equals(LayoutChange.NONE)
+                    || alone.silent().contains(leaver)) {
+                return null;
+            }
+            throw refusalToRemove(
+                    leaver,
+                    leaver + " cannot leave in addition to the layout change in progress: " + impossible.getMessage());
         }
     }
 
     private static void requireRoom(String leaver, MovePlan plan) {
         if (plan.misfit() != null) {
-            throw new KvorumException(
-                    FailureCode.MEMBER_CONFLICT,
-                    plan.misfit() + ". To remove " + leaver + " anyway, use \"kvorum cluster leave --force\"");
+            throw refusalToRemove(leaver, plan.misfit());
         }
+    }
+
+    private static KvorumException refusalToRemove(String leaver, String reason) {
+        return new KvorumException(
+                FailureCode.MEMBER_CONFLICT,
+                reason + ". To remove " + leaver + " anyway, use \"kvorum cluster leave --force\"");
     }
 
     /**

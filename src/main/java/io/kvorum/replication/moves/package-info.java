@@ -24,7 +24,8 @@
  *   <li>A joining node holds no records when its move begins, and no record is purged until the move ends, so no
  *       deleted key comes back.
  *   <li>Without the absent members, every key has a quorum in both layouts. All other next replicas of their keys copy
- *       these keys, so invariant 3 holds whatever an absent member has when it returns.
+ *       these keys, so invariant 3 holds whatever an absent member has when it returns. It serves the keys that it
+ *       has gained only once it has pulled them.
  * </ol>
  *
  * <p>{@link io.kvorum.replication.moves.MovePlanner} decides on the next step, and

@@ -8,6 +8,8 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.repair.HintQueue.Hint;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Record;
 import io.kvorum.version.ReservedKeys;
@@ -160,6 +162,24 @@ public final class HintedHandoff implements Hints {
         Missed one = missed.remove(node);
         if (one != null) {
             one.queue.clear();
+        }
+    }
+
+    /**
+     * Drops the hints of reserved keys for peers that were not replicas on this ring, which has just been replaced.
+     * Purges may have left such a peer out, so if it becomes a replica again, it has no promise floor at first that
+     * would refuse a purged value.
+     */
+    public void dropReservedOfFormerReplicas(Ring before) {
+        for (Missed one : missed.values()) {
+            if (!one.isOwn() && !one.queue.isEmpty()) {
+                KeyRanges replicated = before.rangesOf(one.node);
+                one.queue.all().stream()
+                        .filter(hint -> !replicated.contains(hint.key())
+                                && hint.versioned().isReserved())
+                        .toList()
+                        .forEach(one::drop);
+            }
         }
     }
 

@@ -23,5 +23,6 @@ public record Repair(AntiEntropy antiEntropy, HintedHandoff hintedHandoff, OpenP
     public void changed(Topology after, Ring before, Ring now) {
         antiEntropy.changed(after, before, now);
         after.departed().stream().filter(id -> !after.isReplica(id)).forEach(hintedHandoff::forget);
+        hintedHandoff.dropReservedOfFormerReplicas(before);
     }
 }

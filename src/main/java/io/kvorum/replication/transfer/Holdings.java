@@ -1,5 +1,6 @@
 package io.kvorum.replication.transfer;
 
+import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Move;
@@ -63,8 +64,8 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
      * Translates a node's settled list into the list that it can rely on under the current topology. After a switch,
      * the settled list describes another layout, and only serves as proof that the node has copied its keys: a node
      * that lost data never settles a list that contains the move. A member that was absent from the move needs no such
-     * proof, because the other replicas have every acknowledged write. It has merely missed writes, like any node that
-     * was down.
+     * proof, because the other replicas have every acknowledged write. It has lost nothing, but holds only the ranges
+     * of {@link #throughAbsence}.
      */
     static Topology sinceSwitch(String self, Topology settled, Topology current) {
         Move last = current.layout().last();
@@ -72,10 +73,8 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
             return settled;
         }
         if (last.members().contains(self)) {
-            boolean wasAbsent = current.layout().absentFromLast().contains(self)
-                    && settled.isMember(self)
-                    && settled.members().size() > 1;
-            return wasAbsent || (last.equals(settled.layout().next()) && settled.isNode(self))
+            return wasAbsent(self, settled, current)
+                            || (last.equals(settled.layout().next()) && settled.isNode(self))
                     ? current.asOfSwitch(self, settled)
                     : settled.without(self);
         }
@@ -83,6 +82,30 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
                 && settled.isMember(self)
                 && settled.members().size() > 1;
         return cameBack ? settled.leave(self) : settled;
+    }
+
+    /** Whether the last switch went on without this node, which has kept its data and has not settled since. */
+    static boolean wasAbsent(String self, Topology settled, Topology current) {
+        ElectedLayout layout = current.layout();
+        boolean hadJoined = settled.layout().leadsTo(self) && settled.isNode(self);
+        return layout.absentFromLast().contains(self)
+                && !layout.last().equals(settled.layout().last())
+                && (hadJoined || (settled.isMember(self) && settled.members().size() > 1));
+    }
+
+    /**
+     * The ring whose ranges, under the settled N, a member that {@link #wasAbsent} has replicated throughout. It is
+     * empty if the zones have changed, or the member may have missed an earlier switch too: the member list does not
+     * say which keys that layout took away for a while.
+     */
+    static RingMembers throughAbsence(String self, Topology settled, Topology current) {
+        Move last = current.layout().last();
+        ElectedLayout known = settled.layout();
+        // Another move would have taken two elections, before the one that began the last move.
+        boolean missedOneSwitch = known.isMoving() ? last.equals(known.next()) : last.number() - known.version() <= 2;
+        return missedOneSwitch && current.ringOf(settled.memberIds()).equals(settled.ringMembers())
+                ? of(self, settled, current).held()
+                : RingMembers.NONE;
     }
 
     /**

@@ -44,6 +44,9 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     private Topology current;
     private Ring currentRing;
     private TransferRun run;
+    /** The placement under which the run's ranges are this node's. */
+    private Placement runPlacement;
+
     private Scheduler.Cancellable endOfTrust = () -> {};
     private Runnable whenSettled = () -> {};
     /** The nodes that had left when the run began. A node that leaves later may be the only holder of some records. */
@@ -253,14 +256,31 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             endOfTrust =
                     ports.scheduler().after(settings.retention().underWayMillis(), () -> readGate.trustLeavers(false));
         }
-        Placement before = new Placement(
-                settled.layout().quorumOr(configured).n(), now.placement().vnodes());
         if (!now.rangesOf(settings.self())
-                .minus(before.rangesOf(settings.self(), settled.ringMembers()))
+                .minus(settledPlacement().rangesOf(settings.self(), settled.ringMembers()))
                 .isEmpty()) {
             ports.renewActor().run();
             readGate.gained();
         }
+    }
+
+    private Placement settledPlacement() {
+        return new Placement(
+                settled.layout().quorumOr(configured).n(),
+                currentRing.placement().vnodes());
+    }
+
+    /**
+     * The ranges that moves may have given this node while they went on without it. Until it has pulled them, it lacks
+     * even writes that all replicas acknowledged, and the promise floor of their purges.
+     */
+    private KeyRanges gainedInAbsence() {
+        String self = settings.self();
+        return Holdings.wasAbsent(self, settled, current)
+                ? currentRing
+                        .rangesOf(self)
+                        .minus(settledPlacement().rangesOf(self, Holdings.throughAbsence(self, settled, current)))
+                : KeyRanges.NONE;
     }
 
     private void endRun() {
@@ -289,9 +309,12 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         boolean unreplaced =
                 now.nodes().size() < Math.min(placement.n(), holdings.held().size());
         RingMembers complete = unreplaced ? RingMembers.NONE : holdings.held();
+        KeyRanges gained = gainedInAbsence();
         KeyRanges wanted = complete.equals(now.members())
-                ? KeyRanges.NONE
-                : now.rangesOf(settings.self()).minus(placement.rangesOf(settings.self(), complete));
+                ? gained
+                : now.rangesOf(settings.self())
+                        .minus(placement.rangesOf(settings.self(), complete))
+                        .plus(gained);
         TransferRequest request = new TransferRequest(
                 settings.self(),
                 now.members(),
@@ -306,19 +329,33 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         }
         if (!wanted.isEmpty()) {
             stop();
-            Ring held = placement.ring(after.epoch(), holdings.held());
-            readGate.close(held, hasLost ? ReadGate.NEVER : base.epoch());
+            closeGate(placement.ring(after.epoch(), holdings.held()), gained, hasLost ? ReadGate.NEVER : base.epoch());
             // This node may have held and removed these keys before. Under the same actor, its next write would replace
             // its own earlier writes, which other nodes still have.
             ports.renewActor().run();
             departedBefore = departed;
             pull(request, holdings.sources(), wanted, hasLost);
         } else {
-            // A finished run's background pulls remain valid as long as the members are the same.
-            if (run != null && !(run.isReceived() && run.request().members().equals(now.members()))) {
+            // A finished run's background pulls remain valid as long as this node's ranges are the same.
+            if (run != null && !(run.isReceived() && isRunFor(now))) {
                 endRun();
             }
             settle(after);
+        }
+    }
+
+    private boolean isRunFor(Ring ring) {
+        return run.request().members().equals(ring.members()) && runPlacement.equals(ring.placement());
+    }
+
+    /** Restricts reads to this node's ranges on the given ring, apart from those that it gained in its absence. */
+    private void closeGate(Ring held, KeyRanges gained, long settledEpoch) {
+        if (gained.isEmpty()) {
+            readGate.close(held, settledEpoch);
+        } else {
+            // No ring describes the remaining ranges.
+            readGate.close(held.placement().ring(current.epoch(), RingMembers.NONE), settledEpoch);
+            readGate.open(held.rangesOf(settings.self()).minus(gained));
         }
     }
 
@@ -356,6 +393,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                 && currentRing.placement().n() > 1;
         TransferRun.Sources successors = w() > 1 || avoidsDeparted ? successors(request, sources) : null;
         run = new TransferRun(request, sources, needed, successors, suffices, ports, this::member, this::received);
+        runPlacement = currentRing.placement();
         if (avoidsDeparted && successors != null) {
             run.deferDeparted();
         }
@@ -367,7 +405,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * this node lacks the keys, as when two clusters have merged.
      */
     private List<Member> sourcesOfChange(List<Member> candidates, PossibleHolders holders, KeyRanges wanted) {
-        if (current.lastChange() <= Math.max(1, current.settledAt())) {
+        if (current.lastChange() <= Math.max(1, current.settledAt())
+                && !Holdings.wasAbsent(settings.self(), settled, current)) {
             return candidates;
         }
         return candidates.stream()

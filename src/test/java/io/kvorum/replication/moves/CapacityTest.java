@@ -1,5 +1,6 @@
 package io.kvorum.replication.moves;
 
+import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.founded;
 import static io.kvorum.testing.Topologies.ids;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,7 @@ import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
 
-/** The capacity checks of changes without a move. One copy of all keys takes 100 MiB, and the member d is dead. */
+/** The capacity checks of changes beside a dead member. One copy of all keys takes 100 MiB, and the member d is dead. */
 class CapacityTest implements MovePorts {
     private static final long MIB = 1 << 20;
 
@@ -43,6 +44,17 @@ class CapacityTest implements MovePorts {
                 .hasMessageContaining("e would hold 60.0 MiB in memory, but its limit is 59.0 MiB");
         assertThat(fit.requireRoom("e", new Room(false, 61 * MIB), 0.6).succeeded())
                 .isTrue();
+    }
+
+    @Test
+    void a_dead_member_is_not_replaced_by_a_node_that_cannot_hold_its_share() {
+        membership.change(topology -> applied(topology, "e"));
+        limitBytes = 50 * MIB;
+
+        assertThat(requests.set(new LayoutRequest(null, null, null, null, ids("abce")), false, false, 0)
+                        .cause())
+                .hasMessageContainingAll("Not enough space", "e would hold");
+        assertThat(membership.topology().layout().wanted()).isNull();
     }
 
     @Override

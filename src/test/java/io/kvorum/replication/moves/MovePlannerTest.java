@@ -38,6 +38,7 @@ class MovePlannerTest {
     private final Set<String> down = new TreeSet<>();
     private QuorumSpec present = Rings.USUAL;
     private boolean takesNewcomersQuorum = true;
+    private boolean votersAreMembers = true;
     private boolean votersAreSettled = true;
     private boolean hasNewMark;
     private boolean allowsAbsence = true;
@@ -54,7 +55,7 @@ class MovePlannerTest {
                 topology,
                 Layout.of(topology, present, 20),
                 takesNewcomersQuorum,
-                new Reports(true, votersAreSettled, hasNewMark, said, withVotes),
+                new Reports(votersAreMembers, votersAreSettled, hasNewMark, said, withVotes),
                 id -> !down.contains(id),
                 overdue::contains,
                 allowsAbsence);
@@ -94,6 +95,22 @@ class MovePlannerTest {
         down.add("a");
         unusual.put("c", new Readiness(0, 0, Copy.OPEN));
         assertThat(waited(waiting).nodes()).isEqualTo(ids("ac"));
+    }
+
+    @Test
+    void the_wait_for_voters_names_a_member_that_is_down() {
+        votersAreMembers = false;
+        die("c");
+
+        assertThat(waited(waiting).nodes()).isEqualTo(ids("c"));
+    }
+
+    @Test
+    void the_wait_for_a_member_that_is_to_leave_names_the_way_around_it() {
+        Topology leaving = wanting(founded("abcd"), LayoutChange.removing(ids("d")));
+        unusual.put("d", new Readiness(0, 0, Copy.OPEN));
+
+        assertThat(waited(leaving).detail()).contains("waiting for d", "kvorum cluster leave --force");
     }
 
     private void die(String nodes) {

@@ -11,6 +11,7 @@ import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.transfer.TransferPage.State;
+import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
 import io.kvorum.testing.Rings;
@@ -785,6 +786,21 @@ class RangeTransferTest {
         transfer.changed(Topologies.calledOff(moving), ring(four), ring(four));
         assertThat(transfer.awaitsEndOfMove()).isFalse();
         assertThat(calls).hasSize(3);
+    }
+
+    @Test
+    void a_source_that_responds_only_after_n_was_lowered_delivers_nothing() {
+        RangeTransfer transfer = joining();
+        end("node1");
+        end("node3");
+        Topology moving = Topologies.moving(four, four.ringMembers(), QuorumSpec.majoritiesOf(2));
+        transfer.changed(moving, ring(four), ring(four));
+        Topology switched = Topologies.switched(moving);
+        transfer.changed(switched, ring(four), new Placement(2, VNODES).ring(switched.epoch(), switched.ringMembers()));
+
+        end("node2", RECORD);
+
+        assertThat(merged).isEmpty();
     }
 
     @Test

@@ -137,7 +137,10 @@ public final class SimClient {
     private QuorumLevel level() {
         // Only one and all mean the same under every N.
         int draw = random.nextInt(12);
-        return switch (cluster.moves() != null && (draw > 1 || cluster.moves().hasDeaths()) ? -1 : draw) {
+        return switch (cluster.moves() != null
+                        && (draw > 1 || (draw == 1 && cluster.moves().avoidsAll()))
+                ? -1
+                : draw) {
             case 0 -> QuorumLevel.ONE;
             case 1 -> QuorumLevel.ALL;
             case 2 -> QuorumLevel.QUORUM;
@@ -238,10 +241,10 @@ public final class SimClient {
         });
     }
 
-    /** Replaces what this client last saw of the key, on all replicas unless some may be dead. */
+    /** Replaces what this client last saw of the key, on all replicas unless that would have to fail. */
     public void writeOver(SimNode node, String key, String text, Consumer<Result> ended) {
-        boolean hasDeaths = cluster.moves() != null && cluster.moves().hasDeaths();
-        write(node, key, text, 0, contexts.get(key), hasDeaths ? null : QuorumLevel.ALL, ended);
+        boolean avoidsAll = cluster.moves() != null && cluster.moves().avoidsAll();
+        write(node, key, text, 0, contexts.get(key), avoidsAll ? null : QuorumLevel.ALL, ended);
     }
 
     /** Replaces what this client last saw of the key under the configured W; a null text deletes. */

@@ -27,7 +27,7 @@ public final class MoveHistory {
     private BiConsumer<Moment, SimNode> listener = (moment, node) -> {};
     private Topology newest = Topology.NONE;
     private long electionCalls;
-    private boolean hasDeaths;
+    private boolean avoidsAll;
 
     /** The moments of a move that faults and requests aim at. */
     public enum Moment {
@@ -80,13 +80,13 @@ public final class MoveHistory {
                 && !retired.contains(node.id());
     }
 
-    /** While members may stay dead, clients keep to the default quorums. */
-    public void expectDeaths(boolean expected) {
-        hasDeaths = expected;
+    /** Keeps clients from asking for all replicas, while members may be dead and yet no request may fail. */
+    public void avoidAll(boolean avoids) {
+        avoidsAll = avoids;
     }
 
-    public boolean hasDeaths() {
-        return hasDeaths;
+    public boolean avoidsAll() {
+        return avoidsAll;
     }
 
     public void retire(SimNode node) {

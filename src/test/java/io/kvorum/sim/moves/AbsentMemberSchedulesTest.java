@@ -2,8 +2,10 @@ package io.kvorum.sim.moves;
 
 import static io.kvorum.sim.moves.MoveClient.ABSENT;
 import static io.kvorum.sim.moves.MoveClient.FROM_ALL;
+import static io.kvorum.sim.moves.MoveClient.FROM_ONE;
 import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
 import static io.kvorum.sim.moves.MoveClient.LINEARIZABLE;
+import static io.kvorum.sim.moves.MoveClient.TO_ALL;
 import static io.kvorum.sim.moves.MoveClient.WRITTEN;
 import static io.kvorum.sim.moves.MoveScript.ids;
 import static io.kvorum.sim.moves.MoveScript.members;
@@ -11,11 +13,15 @@ import static io.kvorum.sim.moves.MoveScript.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
+import io.kvorum.storage.metadata.PurgeHorizon;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +33,9 @@ class AbsentMemberSchedulesTest {
     /** By then a move would have begun without the dead. */
     private static final long OVERDUE_MILLIS = 7_000;
 
+    /** The calls of anti-entropy. */
+    private static final String REPAIR = ".* \\S*digests";
+
     private static MoveTraffic trafficBeside(MoveScript script, int... dead) {
         script.kill(dead);
         script.pass(NOTICED_MILLIS);
@@ -35,6 +44,11 @@ class AbsentMemberSchedulesTest {
 
     private static String leave(MoveScript script, int leaver) {
         return script.command(1, new CoordinatorMessages.Leave(ids(leaver).get(0), false));
+    }
+
+    private static String join(MoveScript script, int newcomer) {
+        String id = ids(newcomer).get(0);
+        return script.command(1, new CoordinatorMessages.Join(new Member(id, SimSettings.address(id))));
     }
 
     private static void awaitSwitchTo(MoveScript script, int... members) {
@@ -62,6 +76,18 @@ class AbsentMemberSchedulesTest {
 
     @Test
     void dead_zone_is_replaced_as_in_the_runbook_and_no_call_fails() {
+        MoveScript script = MoveScript.ofThreeZones();
+        MoveTraffic traffic = trafficBeside(script, 3, 6);
+
+        script.configure("{\"node\":{\"zone\":\"z3\"}}", 7).start(7);
+        assertThat(script.set(1, members(1, 2, 4, 5, 7))).isEqualTo("ok");
+
+        traffic.assertNothingFailedAmong(1, 2, 4, 5, 7);
+        assertThat(script.topology(1).layout().last().leaving()).isEqualTo(ids(3, 6));
+    }
+
+    @Test
+    void members_of_a_dead_zone_leave_one_after_the_other_and_no_call_fails() {
         MoveScript script = MoveScript.ofThreeZones();
         MoveTraffic traffic = trafficBeside(script, 3, 6);
 
@@ -111,7 +137,7 @@ class AbsentMemberSchedulesTest {
     }
 
     @Test
-    void member_that_missed_two_moves_serves_and_votes_at_once_while_another_one_is_dead() {
+    void member_that_missed_two_moves_serves_and_votes_while_another_one_is_dead() {
         MoveScript script = MoveScript.of(4);
         String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
         assertThat(script.client().put(1, key, "mine", IF_ABSENT)).isEqualTo(WRITTEN);
@@ -126,13 +152,194 @@ class AbsentMemberSchedulesTest {
         assertThat(voterLists(script, 1).isSettled()).isTrue();
 
         script.kill(2, 4, 5);
-        script.drop(".* transfer");
         script.start(3);
         script.pass(NOTICED_MILLIS);
 
         assertThat(script.voterState(3).voter()).hasToString(mark);
         assertThat(script.client().get(3, key, LINEARIZABLE)).isEqualTo("mine");
         assertThat(script.client().put(3, key, "yours", IF_ABSENT)).startsWith("precondition_failed");
+    }
+
+    @Test
+    void member_that_gained_keys_while_it_was_dead_serves_them_only_once_it_has_them() {
+        MoveScript script = MoveScript.of(4);
+        String gained = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        String kept = script.keyWhose(1, replicas -> replicas.contains("node3"));
+        assertThat(script.client().put(1, gained, "v", TO_ALL)).isEqualTo(WRITTEN);
+        assertThat(script.client().put(1, kept, "v", TO_ALL)).isEqualTo(WRITTEN);
+        leaveBesideDead(script, 4, 3);
+        script.drop(REPAIR);
+        script.hold(".* transfer");
+
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.client().get(3, gained, FROM_ONE)).isEqualTo("v");
+        script.drop("3>. fetch|" + REPAIR);
+        assertThat(script.client().get(3, kept, FROM_ONE)).isEqualTo("v");
+        script.kill(2);
+        script.release();
+        script.until("the keys", () -> !script.node(3).process().isReceiving());
+        assertThat(script.client().get(3, gained, FROM_ONE)).isEqualTo("v");
+    }
+
+    /** Kills one of four members, and removes another by a move. */
+    private static void leaveBesideDead(MoveScript script, int leaver, int dead) {
+        script.kill(dead);
+        script.pass(OVERDUE_MILLIS);
+        assertThat(leave(script, leaver)).isEqualTo("ok");
+        awaitSwitchTo(
+                script, IntStream.rangeClosed(1, 4).filter(n -> n != leaver).toArray());
+    }
+
+    @Test
+    void member_that_lost_and_regained_a_key_while_it_was_dead_has_the_writes_in_between() {
+        MoveScript script = MoveScript.of(3);
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        script.start(4);
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        assertThat(script.client().put(1, key, "v", TO_ALL)).isEqualTo(WRITTEN);
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3);
+        script.drop(REPAIR);
+
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.client().get(3, key, FROM_ONE)).isEqualTo("v");
+    }
+
+    @Test
+    void member_that_was_dead_while_n_fell_and_rose_again_has_the_writes_in_between() {
+        MoveScript script = new MoveScript(4)
+                .configure("{\"quorum\":{\"n\":4,\"w\":3,\"r\":3}}")
+                .found();
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        assertThat(script.set(1, quorum(3, 2, 2))).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        assertThat(script.client().put(1, key, "v", TO_ALL)).isEqualTo(WRITTEN);
+        assertThat(script.set(1, quorum(4, 3, 3))).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        script.drop(REPAIR);
+
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.client().get(3, key, FROM_ONE)).isEqualTo("v");
+    }
+
+    @Test
+    void member_that_gained_keys_while_it_was_dead_inherits_their_floor_and_horizon() {
+        MoveScript script = new MoveScript(4).configure(MoveScript.PURGING).found();
+        long now = script.node(1).clock().wallMillis();
+        PurgeHorizon purged = new PurgeHorizon(horizon(script, 1).sinceMillis(), now - 2, now - 1);
+        leaveBesideDead(script, 4, 3);
+        script.must(1, new StorageMessages.InheritPurgeHorizon(purged));
+        script.must(2, new StorageMessages.InheritPurgeHorizon(purged));
+
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(horizon(script, 3).tombstonesMillis()).isEqualTo(purged.tombstonesMillis());
+        assertThat(horizon(script, 3).reservedMillis()).isEqualTo(purged.reservedMillis());
+    }
+
+    private static PurgeHorizon horizon(MoveScript script, int at) {
+        return script.must(at, new StorageMessages.GetPurgeHorizon());
+    }
+
+    @Test
+    void hint_of_a_lock_does_not_reach_a_member_that_lost_and_regained_the_key() {
+        MoveScript script = new MoveScript(3)
+                .configure("{\"limits\":{\"hintRecords\":100}}")
+                .found();
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
+        keys.forEach(key ->
+                assertThat(script.client().put(1, key, "mine", IF_ABSENT)).isEqualTo(WRITTEN));
+        script.start(4);
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        String lost = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        String kept = script.keyWhose(1, replicas -> replicas.contains("node3"));
+        assertThat(keys).contains(lost, kept);
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3);
+        // Until its transfer ends, the member has no promise floor that would refuse the lock after a purge.
+        script.drop(".* transfer|" + REPAIR);
+
+        script.start(3);
+        script.until("the hints", () -> script.node(3).held(kept) != null);
+        script.pass(OVERDUE_MILLIS);
+
+        assertThat(script.node(3).held(lost)).isNull();
+    }
+
+    @Test
+    void newcomer_that_died_at_its_switch_and_missed_the_next_move_serves_beside_another_dead_member() {
+        MoveScript script = MoveScript.of(4);
+        script.wish(1, 2, 3, 4, 5);
+        script.copyButHoldSwitch();
+        script.kill(5);
+        script.release();
+        awaitSwitchTo(script, 1, 2, 3, 4, 5);
+        script.pass(OVERDUE_MILLIS);
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 5);
+        String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
+        assertThat(script.client().put(1, key, "v")).isEqualTo(WRITTEN);
+        script.kill(2);
+
+        script.start(5);
+        script.until(
+                "the keys",
+                () -> script.topology(5).isMember("node5")
+                        && !script.node(5).process().isReceiving());
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.client().get(5, key)).isEqualTo("v");
+    }
+
+    @Test
+    void member_that_cannot_finish_receiving_leaves_immediately_and_frees_the_move_that_waits_for_it() {
+        MoveScript script = MoveScript.of(3);
+        script.drop("4>. transfer");
+        assertThat(join(script, 4)).isEqualTo("ok");
+        script.start(4, 5);
+        script.pass(OVERDUE_MILLIS);
+        assertThat(script.status(1).waitsFor()).isEqualTo(ids(4));
+
+        assertThat(leave(script, 4)).isEqualTo("ok");
+
+        assertThat(script.topology(1).isMember("node4")).isFalse();
+        awaitSwitchTo(script, 1, 2, 3, 5);
+    }
+
+    @Test
+    void change_beside_a_member_that_never_started_names_that_member() {
+        MoveScript script = MoveScript.of(4);
+        assertThat(join(script, 5)).isEqualTo("ok");
+        script.pass(OVERDUE_MILLIS);
+
+        assertThat(script.set(1, members(1, 2, 3, 4))).startsWith("unavailable").contains("node5");
+        assertThat(leave(script, 5)).isEqualTo("ok");
+        script.awaitMembers(1, 2, 3, 4);
+    }
+
+    @Test
+    void leave_that_would_make_an_earlier_one_impossible_is_refused() {
+        MoveScript script = MoveScript.of(4);
+        script.hold(".* transfer");
+        assertThat(script.set(1, members(1, 2, 3))).isEqualTo("ok");
+
+        assertThat(leave(script, 3)).startsWith("member_conflict").contains("n=3 needs 3 members", "--force");
+
+        script.release();
+        script.awaitMembers(1, 2, 3);
     }
 
     @Test
@@ -198,11 +405,8 @@ class AbsentMemberSchedulesTest {
     void two_immediate_joins_beside_a_dead_member_do_not_wait_for_each_other() {
         MoveScript script = MoveScript.of(4);
         MoveTraffic traffic = trafficBeside(script, 4);
-        for (String id : ids(5, 6)) {
-            Member newcomer = new Member(id, SimSettings.address(id));
-            assertThat(script.command(1, new CoordinatorMessages.Join(newcomer)))
-                    .isEqualTo("ok");
-        }
+        assertThat(join(script, 5)).isEqualTo("ok");
+        assertThat(join(script, 6)).isEqualTo("ok");
 
         script.start(5, 6);
 
@@ -215,7 +419,7 @@ class AbsentMemberSchedulesTest {
     void immediate_join_asks_no_member_that_cannot_hold_its_keys() {
         MoveScript script =
                 new MoveScript(6).configure("{\"cluster\":{\"vnodes\":1}}").found();
-        script.command(1, new CoordinatorMessages.Join(new Member("node7", SimSettings.address("node7"))));
+        join(script, 7);
         long before = script.cluster().calls("transfer");
 
         script.start(7);

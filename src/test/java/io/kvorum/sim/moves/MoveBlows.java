@@ -197,7 +197,7 @@ final class MoveBlows {
             cluster.askedToGo(victim.id());
             operator.ask(
                     operator.anyMember(),
-                    new CoordinatorMessages.Leave(victim.id(), true),
+                    new CoordinatorMessages.Leave(victim.id(), random.nextBoolean()),
                     done -> countIf(done, "node let go"));
         }
     }

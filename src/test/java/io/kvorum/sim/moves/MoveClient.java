@@ -25,6 +25,8 @@ public record MoveClient(MoveScript script) {
     public static final RequestOptions LINEARIZABLE =
             RequestOptions.NONE.with(RequestFields.R, QuorumLevel.LINEARIZABLE);
     static final RequestOptions FROM_ALL = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
+    static final RequestOptions FROM_ONE = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ONE);
+    static final RequestOptions TO_ALL = RequestOptions.NONE.with(RequestFields.W, QuorumLevel.ALL);
 
     private static final long TIMEOUT_MILLIS = 1_000;
     private static final int LISTED = 1_000;

@@ -1,5 +1,6 @@
 package io.kvorum.sim.moves;
 
+import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.sim.clients.SimClient;
 import io.kvorum.sim.clients.SimLister;
 import io.kvorum.sim.cluster.SimCluster;
@@ -26,6 +27,7 @@ public final class MoveLoad {
     private static final long WATCH_BYTES = 1 << 20;
 
     private final SimCluster cluster;
+    private final boolean hasDeaths;
     private final Random random;
     private final SimClient client;
     private final SimLister lister;
@@ -42,6 +44,7 @@ public final class MoveLoad {
 
     MoveLoad(SimCluster cluster, MoveScenario scenario, Random random) {
         this.cluster = cluster;
+        this.hasDeaths = scenario.hasDeaths();
         this.random = random;
         this.client = new SimClient(cluster, "client", random);
         this.lister = new SimLister(cluster, random);
@@ -70,7 +73,9 @@ public final class MoveLoad {
     /** Writes each rarely used key, so that every move has something to copy, and then calls until {@link #end}. */
     void begin() {
         for (int i = 0; i < cluster.settings().coldKeys(); i++) {
-            replace("cold" + i, "first-" + i);
+            unfinished++;
+            QuorumLevel w = hasDeaths ? QuorumLevel.ALL : null;
+            client.write(cluster.anyCalled(random), "cold" + i, "first-" + i, 0, null, w, result -> unfinished--);
         }
         if (watches != null) {
             watches.begin(FOLLOWERS_COME_MILLIS, CALLS_OF_A_BURST);
@@ -95,6 +100,14 @@ public final class MoveLoad {
             if (random.nextBoolean()) {
                 replace("cold" + i, null);
             }
+        }
+    }
+
+    /** Reads each rarely used key from one replica, which must have a write that all replicas once acknowledged. */
+    void readRareKeysFromOne() {
+        for (int i = 0; i < cluster.settings().coldKeys(); i++) {
+            unfinished++;
+            client.read(cluster.anyCalled(random), "cold" + i, QuorumLevel.ONE, result -> unfinished--);
         }
     }
 

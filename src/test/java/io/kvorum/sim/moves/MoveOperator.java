@@ -115,11 +115,11 @@ final class MoveOperator {
         }
     }
 
-    /** With faults, {@code cluster leave} could find too few nodes for a move, so the operator then names the members. */
+    /** With faults, {@code cluster leave} could find too few nodes for a move, so the operator then often names the members. */
     private void remove(List<String> leavers, List<String> newcomers) {
         goal = now ->
                 leavers.stream().noneMatch(now::isMember) && now.memberIds().containsAll(newcomers);
-        if (scenario.isCalm()) {
+        if (scenario.isCalm() || random.nextBoolean()) {
             leavers.forEach(id -> insist(new CoordinatorMessages.Leave(id, false), turn));
         } else {
             List<String> staying = Stream.concat(deaths.without(leavers).stream(), newcomers.stream())

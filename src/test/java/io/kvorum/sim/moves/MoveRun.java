@@ -65,7 +65,6 @@ public final class MoveRun {
         if (scenario.isCalm()) {
             cluster.expectNoFailure();
         }
-        moves.expectDeaths(scenario.hasDeaths());
         blows.spreadLatencies();
         moves.onMoment((moment, node) -> {
             load.burst();
@@ -80,7 +79,7 @@ public final class MoveRun {
         }
         cluster.nodes().forEach(moves::recall);
         deaths.forget();
-        moves.expectDeaths(false);
+        moves.avoidAll(false);
         blows.mendAll();
         settle();
     }
@@ -94,8 +93,12 @@ public final class MoveRun {
         blows.aim(step.blows());
         // A request that is under way when its replica dies may fail.
         load.pause(step.action() == Action.DEATH);
+        moves.avoidAll(scenario.hasDeaths() && scenario.isCalm());
         operator.act(step.action());
         load.pause(false);
+        if (step.action() == Action.REVIVE) {
+            load.readRareKeysFromOne();
+        }
         if (scenario.isCalm()) {
             BooleanSupplier isOver = () -> operator.isDone() && haveAllRecovered();
             // A newcomer that came just after a cancel may wait for others that the cancel has let go.

@@ -112,11 +112,12 @@ public record MoveScenario(
      */
     public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
 
-    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. Every seventh has lasting deaths instead. */
+    /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. Every seventh has lasting deaths instead,
+     * and half of those remove tombstones. */
     public static MoveScenario draw(long seed) {
         Random random = new Random(seed * Upgrade.SPREAD);
         if (seed % 7 == 2) {
-            return withDeaths(random, seed % 3 != 1);
+            return withDeaths(random, seed % 3 != 1, seed % 2 == 0);
         }
         boolean isCalm = seed % 3 == 0;
         boolean losesNodes = seed % 3 == 2;
@@ -135,26 +136,32 @@ public record MoveScenario(
             }
             boolean awaitsPurge = purges && !hasWaited && (returns || random.nextInt(4) == 0);
             hasWaited |= awaitsPurge;
-            long pauseMillis = awaitsPurge ? 48_000 + random.nextInt(16_000) : random.nextInt(1_000);
+            long pauseMillis = pauseMillis(random, awaitsPurge);
             steps.add(new Step(pauseMillis, action, random.nextInt(3) == 0, blows(random, isCalm, losesNodes)));
         }
         return new MoveScenario(settings, isCalm, losesNodes, namesZones, random.nextInt(4) == 0, steps);
     }
 
     /** A quarter of these clusters are large. They always use zones, and few tokens keep their rings cheap. */
-    private static MoveScenario withDeaths(Random random, boolean isCalm) {
+    private static MoveScenario withDeaths(Random random, boolean isCalm, boolean purges) {
         boolean isLarge = random.nextInt(4) == 0;
         int nodes = oneOf(random, isLarge ? List.of(9, 12) : List.of(3, 4, 5, 6, 6));
         QuorumSpec spec = QuorumSpec.majoritiesOf(nodes >= 5 && random.nextInt(3) == 0 ? 5 : 3);
-        SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isCalm, false);
+        SimSettings settings = settings(random, nodes, 2 * ZONES, spec, isCalm, purges);
         List<Step> steps = new ArrayList<>(List.of(new Step(0, Action.DEATH, false, List.of())));
+        // The purge comes between the two changes, or between the second one and the return of the dead.
+        boolean purgesEarly = purges && random.nextBoolean();
         for (int i = 0; i < 2; i++) {
             Action action = oneOf(random, List.of(Action.GROW, Action.LEAVE, Action.REPLACE));
             List<Aimed> faults = isCalm ? List.of() : List.of(aimed(random, Blow.FAULT), aimed(random, Blow.FAULT));
-            steps.add(new Step(random.nextInt(1_000), action, false, faults));
+            steps.add(new Step(pauseMillis(random, purgesEarly && i == 1), action, false, faults));
         }
-        steps.add(new Step(0, Action.REVIVE, false, List.of()));
+        steps.add(new Step(pauseMillis(random, purges && !purgesEarly), Action.REVIVE, false, List.of()));
         return new MoveScenario(settings, isCalm, false, isLarge || random.nextBoolean(), false, steps);
+    }
+
+    private static long pauseMillis(Random random, boolean awaitsPurge) {
+        return awaitsPurge ? 48_000 + random.nextInt(16_000) : random.nextInt(1_000);
     }
 
     boolean hasDeaths() {

@@ -73,7 +73,7 @@ public final class RegisterClient {
 
     /** Begins a read with {@code r=all}, for the sake of its repair. */
     void readAll(SimNode node, String key) {
-        if (cluster.moves() != null && cluster.moves().hasDeaths()) {
+        if (cluster.moves() != null && cluster.moves().avoidsAll()) {
             return;
         }
         client.call(
