@@ -20,7 +20,7 @@ class PurgeCostTest {
     private static final String BRISK = "{'tombstones':{'keepSeconds':12},'clock':{'maxSkewMs':1000},"
             + "'quorum':{'timeoutMs':500,'maxTimeoutMs':500},'cluster':{'vnodes':1}}";
 
-    /** Only reserved keys need voters, whose first election costs minutes in a simulated cluster of 48 nodes. */
+    /** Only reserved keys need voters, whose first election takes most of the time that founding a large cluster costs. */
     private static double mentionsPerKey(int nodes, boolean reserved) {
         // With brisk settings, a reserved key is due before its delete is witnessed, and chance adds a refused attempt.
         String settings = reserved ? "{}" : BRISK;

@@ -40,7 +40,7 @@ final class WatchScript {
     private final SimCluster cluster;
     private final WatchedWrites writes;
     private final List<Runnable> waiting = new ArrayList<>();
-    private Pattern dropped = Pattern.compile("");
+    private Pattern dropped;
     private Pattern held = Pattern.compile("");
     private int followers;
 
@@ -55,22 +55,25 @@ final class WatchScript {
     }
 
     WatchScript(SimSettings settings, JsonObject config, Tuning tuning) {
-        this(settings, config, tuning, SimNode::votes);
+        this(settings, config, tuning, "", SimNode::votes);
         pass(2_000);
     }
 
-    /** A cluster of one token a node that serves plain keys, and may not have elected its voters yet. Large ones are much cheaper so. */
+    /** A cluster of one token a node that serves plain keys, and elects no voters. Large ones are much cheaper so. */
     static WatchScript withoutVoters(int nodes) {
         return new WatchScript(
                 SimSettings.of(nodes),
                 JsonObject.of("cluster", JsonObject.of("vnodes", 1)),
                 Tuning.NONE,
+                ".* voters",
                 node -> node.isUp()
                         && !node.process().isReceiving()
                         && node.process().level() == SimBuild.HIGHEST);
     }
 
-    private WatchScript(SimSettings settings, JsonObject config, Tuning tuning, Predicate<SimNode> isReady) {
+    private WatchScript(
+            SimSettings settings, JsonObject config, Tuning tuning, String lostCalls, Predicate<SimNode> isReady) {
+        dropped = Pattern.compile(lostCalls);
         cluster = new SimCluster(
                 settings,
                 config.mergeIn(new JsonObject().put("limits", new JsonObject().put("hintRecords", 0)), true),
