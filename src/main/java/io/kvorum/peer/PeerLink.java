@@ -53,6 +53,7 @@ final class PeerLink {
     private final long timeoutMillis;
     private Future<?> probe = Future.succeededFuture();
     private long nextRecheckNanos;
+    private int pingsInFlight;
 
     /**
      * @param backlog shared by all links of the loop
@@ -138,9 +139,15 @@ final class PeerLink {
 
     /** Pings the peer, and yields its wall clock time if its release reports one. */
     Future<OptionalLong> ping(long timeoutMillis) {
-        return peer.awaiting(
+        pingsInFlight++;
+        Future<OptionalLong> answer = peer.awaiting(
                 true,
                 () -> peer.allowsCall() ? send(PeerCalls.PING, null, timeoutMillis) : Future.failedFuture(peer.down()));
+        return answer.onComplete(ended -> pingsInFlight--);
+    }
+
+    int pingsInFlight() {
+        return pingsInFlight;
     }
 
     /** Pings the peer, unless the previous probe is still in flight. */

@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,9 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
 
     /** The maximum number of member list exchanges with other nodes that one response waits for. */
     private static final int MAX_TURNS = 4;
+
+    /** More than the default peer timeout lets the heartbeat accumulate. */
+    private static final int MAX_PINGS_IN_FLIGHT = 4;
 
     private final PeerSettings settings;
     private final PeerHttp http;
@@ -265,8 +269,23 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
 
     /** Pings every peer once. Completes when all pings have succeeded or failed; never fails. */
     public Future<Void> pingAll() {
+        return ping(link -> true);
+    }
+
+    /**
+     * Sends the periodic pings. With a long peer timeout they would pile up at a busy peer and keep it busy, so a peer
+     * gets no more while several are in flight.
+     */
+    public void heartbeat() {
+        ping(link -> link.pingsInFlight() < MAX_PINGS_IN_FLIGHT);
+    }
+
+    private Future<Void> ping(Predicate<PeerLink> isDue) {
         List<Future<OptionalLong>> pings = new ArrayList<>();
         links.forEach((node, link) -> {
+            if (!isDue.test(link)) {
+                return;
+            }
             long askedNanos = clock.nanoTime();
             pings.add(link.ping(settings.peerTimeoutMillis()).andThen((told, failure) -> {
                 if (failure == null) {

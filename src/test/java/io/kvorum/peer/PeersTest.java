@@ -26,6 +26,7 @@ import io.kvorum.testing.Topologies;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,8 @@ class PeersTest {
     private Topology theirs = own;
     /** Who answers at its address. */
     private String answering = SOURCE.id();
+    /** The pings that the test answers itself; null if all are answered at once. */
+    private List<Promise<Wire.Reply>> heldPings;
 
     private record Answer(String node, Topology topology, Buffer body) implements Wire.Reply {
         @Override
@@ -70,6 +73,11 @@ class PeersTest {
 
     private Future<Wire.Reply> answered(Wire.Call call) {
         paths.add(call.path());
+        if (heldPings != null && call.path().equals("/internal/ping")) {
+            Promise<Wire.Reply> reply = Promise.promise();
+            heldPings.add(reply);
+            return reply.future();
+        }
         if (call.path().equals("/internal/topology")) {
             exchangedAt.add(call.address() + " for " + call.headers().get(InternalHeaders.RECEIVER));
         }
@@ -116,6 +124,20 @@ class PeersTest {
                 entropy);
         membership.addListener(peers);
         return peers;
+    }
+
+    @Test
+    void heartbeats_do_not_pile_up_at_a_slow_peer() {
+        heldPings = new ArrayList<>();
+        Peers peers = peers();
+        for (int beat = 0; beat < 20; beat++) {
+            peers.heartbeat();
+        }
+        assertThat(heldPings).hasSize(4);
+
+        heldPings.get(0).complete(new Answer(SOURCE.id(), own, Buffer.buffer("{\"clockMillis\":1}")));
+        peers.heartbeat();
+        assertThat(heldPings).hasSize(5);
     }
 
     @Test

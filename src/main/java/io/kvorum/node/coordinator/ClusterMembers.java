@@ -247,7 +247,7 @@ final class ClusterMembers implements Members.Ports {
 
     @Override
     public void heartbeat() {
-        peers.pingAll();
+        peers.heartbeat();
         introduction.again();
     }
 
