@@ -12,6 +12,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.Membership;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -77,6 +78,7 @@ final class OperatorRequests {
         }
         return fit.plan(move).compose(plan -> {
             requireEnoughNodes(plan);
+            requireZones(move, topology);
             if (dryRun) {
                 return Future.succeededFuture(plan);
             }
@@ -104,6 +106,24 @@ final class OperatorRequests {
         if (!silent.isEmpty()
                 && (!hasIndependentRanges.getAsBoolean() || !plan.canDoWithout(silent) || plan.hasBlockedVoter())) {
             throw new KvorumException(FailureCode.UNAVAILABLE, FitCheck.unanswered(silent), Map.of("nodes", silent));
+        }
+    }
+
+    /**
+     * Has the caller try again if the plan rests on the assumed zone of a running newcomer. Such a plan overstates what
+     * the replacements for a lost zone will hold, and could refuse them although they fit.
+     */
+    private static void requireZones(Move move, Topology topology) {
+        List<String> unplaced = move.joining().stream()
+                .map(Member::id)
+                .filter(id ->
+                        topology.isJoining(id) && topology.attributesOf(id).isEmpty())
+                .filter(id -> id.equals(move.members().zoneOf(id)))
+                .toList();
+        if (!unplaced.isEmpty()) {
+            throw new KvorumException(
+                    FailureCode.NOT_READY,
+                    "Waiting for the zone of " + NodeNames.format(unplaced) + ", which just started. Try again");
         }
     }
 

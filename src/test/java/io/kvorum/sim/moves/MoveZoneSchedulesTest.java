@@ -127,6 +127,20 @@ class MoveZoneSchedulesTest {
     }
 
     @Test
+    void change_is_not_planned_until_a_running_newcomer_has_named_its_zone() {
+        MoveScript script = MoveScript.ofThreeZones();
+        LayoutRequest replacement = MoveScript.members(1, 2, 4, 5, 6, 7);
+        script.configure("{\"node\":{\"zone\":\"z3\"}}", 7).start(7);
+        script.drop(".* topology");
+
+        assertThat(script.set(1, replacement)).startsWith("not_ready: Waiting for the zone of node7");
+
+        script.drop("");
+        script.until("the zone", () -> !script.topology(1).attributesOf("node7").isEmpty());
+        assertThat(script.set(1, replacement)).isEqualTo("ok");
+    }
+
+    @Test
     void node_on_a_new_disk_does_not_wait_for_a_dead_one_that_shares_no_keys_with_it() {
         MoveScript script = MoveScript.ofThreeZones();
         String key = script.keyWhose(1, replicas -> replicas.containsAll(ids(1, 2)));
