@@ -2,8 +2,10 @@ package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.terminal.Figures;
 import io.kvorum.cli.terminal.Table;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.List;
 
 /** Layouts and plans, as {@code /cluster/layout} answers them, for people. */
@@ -38,7 +40,10 @@ final class LayoutText {
         }
         boolean hasTables = objects(plan, "nodes").stream().anyMatch(node -> node.containsKey("tablePeakBytes"));
         Table table = new Table("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
-        for (JsonObject node : objects(plan, "nodes")) {
+        List<JsonObject> nodes = objects(plan, "nodes").stream()
+                .sorted(Comparator.comparing(node -> node.getString("id"), NodeNames.ORDER))
+                .toList();
+        for (JsonObject node : nodes) {
             String store = node.containsKey("tablePeakBytes") ? "table" : "memory";
             table.row(
                     node.getString("id"),

@@ -7,6 +7,7 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ final class MoveWait {
     /** Blocks until the cluster has switched, and every member knows that. */
     void await() {
         JsonObject view = awaitSwitch(members(goal.plan(), "to"));
-        List<String> leaving = goal.leaving();
+        List<String> leaving = goal.leaving().stream().sorted(NodeNames.ORDER).toList();
         waiting.untilSettled(
                 members(view, "present"),
                 DownMembers.SKIPPED,

@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cluster.VotingStatus;
-import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class Settling {
         }
 
         String describe(List<String> ids) {
-            return ListFormat.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words;
+            return NodeNames.format(ids) + " " + (ids.size() == 1 ? singular : plural) + " " + words;
         }
     }
 
@@ -165,7 +165,7 @@ final class Settling {
             return lines;
         }
         hindrances.forEach((reason, ids) ->
-                lines.add("conditional writes are unavailable on " + ListFormat.format(ids) + ". " + reason));
+                lines.add("conditional writes are unavailable on " + NodeNames.format(ids) + ". " + reason));
         lines.add("do not stop any node yet, because removed nodes may still be needed for recovery");
         return lines;
     }
@@ -198,6 +198,6 @@ final class Settling {
 
     private String keys(String id) {
         return " (" + healths.get(id).getValue("keys") + " so far)"
-                + (blocked.contains(id) ? " and needs " + ListFormat.format(List.copyOf(down)) : "");
+                + (blocked.contains(id) ? " and needs " + NodeNames.format(down) : "");
     }
 }

@@ -25,7 +25,6 @@ import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
-import io.kvorum.text.ListFormat;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.Objects;
@@ -117,7 +116,7 @@ final class ClusterMoves implements MovePorts, TopologyListener {
             LOG.info("Layout change started (proposed {})", described(layout.next()));
         }
         if (!layout.absent().isEmpty() && !layout.absent().equals(logged.absent())) {
-            LOG.warn("The layout change goes on without {}, which did not respond", ListFormat.format(layout.absent()));
+            LOG.warn("The layout change goes on without {}, which did not respond", NodeNames.format(layout.absent()));
         }
         logged = layout;
     }

@@ -8,10 +8,10 @@ import io.kvorum.text.NodeNames;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +24,8 @@ public final class TransferMeters implements TransferListener {
 
     private final Counter records;
     private final Counter losses;
-    /** The sources of the current transfer whose failures are logged. A lost zone would fill the log with retries. */
-    private final Set<String> loggedSources = new HashSet<>();
+    /** The last logged failure of a few sources of the current transfer. Retries would otherwise fill the log. */
+    private final Map<String, String> loggedCauses = new HashMap<>();
 
     public TransferMeters(MeterRegistry registry, NodeView view) {
         records = Counter.builder("kvorum.transfer.records")
@@ -52,7 +52,7 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void started(Topology topology, double share, List<String> sources, int needed) {
-        loggedSources.clear();
+        loggedCauses.clear();
         LOG.info(
                 "Copying {}% of the key space to this node from at least {} of the following nodes: {} (membership epoch {})",
                 String.format(Locale.ROOT, "%.1f", 100 * share), needed, NodeNames.join(sources), topology.epoch());
@@ -65,8 +65,10 @@ public final class TransferMeters implements TransferListener {
 
     @Override
     public void sourceFailed(String node, Throwable failure, long retryMillis) {
-        if (loggedSources.contains(node) || (loggedSources.size() < NodeNames.EXAMPLES && loggedSources.add(node))) {
-            LOG.info("Transfer from {} failed; retrying in {} ms. Cause: {}", node, retryMillis, failure.getMessage());
+        String cause = String.valueOf(failure.getMessage());
+        boolean isLogged = loggedCauses.containsKey(node) || loggedCauses.size() < NodeNames.EXAMPLES;
+        if (isLogged && !cause.equals(loggedCauses.put(node, cause))) {
+            LOG.info("Transfer from {} failed; retrying in {} ms. Cause: {}", node, retryMillis, cause);
         }
     }
 

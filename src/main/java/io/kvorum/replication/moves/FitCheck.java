@@ -10,7 +10,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.ring.Ring;
-import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ final class FitCheck {
 
     /** Explains that a move needs these nodes, which have not responded. */
     static String unanswered(List<String> silent) {
-        return "The layout change needs " + ListFormat.format(silent)
+        return "The layout change needs " + NodeNames.format(silent)
                 + ", which did not respond. Start any node that is down, or remove it with \"kvorum cluster leave\"";
     }
 

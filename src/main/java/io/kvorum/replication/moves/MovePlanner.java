@@ -13,7 +13,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.paxos.voters.LayoutProposer.Reports;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.text.ListFormat;
+import io.kvorum.text.NodeNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -115,9 +115,9 @@ record MovePlanner(
                 .filter(id -> !absent.contains(id) && !reachable.test(id))
                 .toList();
         return new Wait(
-                "Waiting for " + ListFormat.format(copying) + " to finish copying keys"
-                        + (down.isEmpty() ? "" : ", and up to a minute for " + ListFormat.format(down) + " to respond")
-                        + (absent.isEmpty() ? "" : ". The move goes on without " + ListFormat.format(absent)),
+                "Waiting for " + NodeNames.format(copying) + " to finish copying keys"
+                        + (down.isEmpty() ? "" : ", and up to a minute for " + NodeNames.format(down) + " to respond")
+                        + (absent.isEmpty() ? "" : ". The move goes on without " + NodeNames.format(absent)),
                 Stream.concat(copying.stream(), down.stream())
                         .distinct()
                         .sorted()
@@ -231,14 +231,14 @@ record MovePlanner(
 
     /** Explains that a move is impossible without these members, which are down. */
     static String needs(List<String> absent) {
-        return "The layout change cannot run without " + ListFormat.format(absent)
+        return "The layout change cannot run without " + NodeNames.format(absent)
                 + ", because too few members or replicas of some keys would be left. Start any node that is down, or"
                 + " remove it with \"kvorum cluster leave\"";
     }
 
     private static Wait awaiting(List<String> absent) {
         return new Wait(
-                "The layout change is waiting for " + ListFormat.format(absent)
+                "The layout change is waiting for " + NodeNames.format(absent)
                         + " to respond or finish receiving keys. Start any node that is down, or remove it with"
                         + " \"kvorum cluster leave\". To add a node immediately and copy its keys afterwards,"
                         + " use \"kvorum cluster join\"",
@@ -247,7 +247,7 @@ record MovePlanner(
 
     private static Wait awaitingLeavers(List<String> leavers) {
         return new Wait(
-                "The layout change is waiting for " + ListFormat.format(leavers)
+                "The layout change is waiting for " + NodeNames.format(leavers)
                         + " to respond or finish receiving keys. To remove a node immediately, use"
                         + " \"kvorum cluster leave --force\"",
                 leavers);
@@ -328,7 +328,7 @@ record MovePlanner(
             throw new KvorumException(
                     FailureCode.MEMBER_CONFLICT,
                     "Zone-aware placement needs a zone for every node, but node.zone is not set on "
-                            + ListFormat.format(nameless)
+                            + NodeNames.format(nameless)
                             + ". Restart " + (nameless.size() == 1 ? "it" : "them") + " with --set node.zone=NAME",
                     Map.of("nodes", nameless));
         }
@@ -348,6 +348,6 @@ record MovePlanner(
     }
 
     static String names(List<String> ids) {
-        return String.join(", ", ids);
+        return String.join(", ", ids.stream().sorted(NodeNames.ORDER).toList());
     }
 }
