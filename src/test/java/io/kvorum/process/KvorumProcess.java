@@ -6,6 +6,7 @@ import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -46,17 +47,31 @@ public final class KvorumProcess implements AutoCloseable {
 
     /** The same with further environment variables. */
     public static KvorumProcess run(Path jar, Path directory, List<String> arguments, Map<String, String> variables) {
+        List<String> program = new ArrayList<>(List.of("-Xmx256m", ClassArchive.flag(jar), "-jar", jar.toString()));
+        program.addAll(arguments);
+        return start(directory, program, variables);
+    }
+
+    /** Runs a main class of the tests that starts several nodes of the jar, with a heap for all of them. */
+    static KvorumProcess runMain(Path directory, Class<?> main) {
+        String classPath = Java.kvorumJar()
+                + File.pathSeparator
+                + Path.of("target/test-classes").toAbsolutePath();
+        return start(
+                directory,
+                List.of("-Xmx768m", "-XX:+UseSerialGC", ClassArchive.flag(), "-cp", classPath, main.getName()),
+                Map.of());
+    }
+
+    private static KvorumProcess start(Path directory, List<String> program, Map<String, String> variables) {
         List<String> command = new ArrayList<>();
         if (Program.ignoresHangUps()) {
             command.addAll(List.of("env", "--default-signal=HUP"));
         }
         command.add(Java.executable());
         // Short lives: what a compiler does for long ones only costs.
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        command.add(ClassArchive.flag(jar));
-        command.add("-jar");
-        command.add(jar.toString());
-        command.addAll(arguments);
+        command.add("-XX:TieredStopAtLevel=1");
+        command.addAll(program);
         try {
             Path output = Files.createTempFile(directory, "run-", ".log");
             ProcessBuilder builder = new ProcessBuilder(command);
@@ -79,6 +94,12 @@ public final class KvorumProcess implements AutoCloseable {
             }
             return api.isReady();
         });
+    }
+
+    /** Writes a line to its standard input. */
+    void tell(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
     long pid() {

@@ -55,7 +55,7 @@ final class OperatorShell {
         } else if (check.matches()) {
             await(line).atMost(Duration.ofMinutes(1)).untilAsserted(() -> check(check.group(1), check.group(2)));
         } else {
-            output(local);
+            System.out.println("$ " + line + "\n" + output(local));
         }
     }
 
