@@ -67,6 +67,12 @@ class PurgeCostTest {
 
     @Test
     @Tag("full")
+    void reserved_key_is_named_no_more_often_at_48_nodes_than_at_6() {
+        requireNoMoreThanAtSix(48, true);
+    }
+
+    @Test
+    @Tag("full")
     void purged_key_is_named_no_more_often_at_100_nodes_than_at_6() {
         requireNoMoreThanAtSix(100, false);
     }
