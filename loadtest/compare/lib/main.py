@@ -19,6 +19,7 @@ import engines
 import growth
 import heap
 import idempotency
+import members
 import memory
 import own_clients
 import repair
@@ -54,6 +55,7 @@ MODES = {
     "spring": spring,
     "idempotency": idempotency,
     "builds": builds,
+    "members": members,
     "heap": heap,
     "memory": memory,
     "disk": disk,
@@ -146,8 +148,8 @@ def parser():
     add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
     add("--random-keys", choices=disk.VALUES, help="disk only loads such values under random keys, and counts the bytes that the node writes")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, startup, vertx-client and heap (default: the same jar), and own-clients and ycsb")
-    add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and builds (default: PUT,GET)")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and own-clients and ycsb")
+    add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
     add("--only", type=row_patterns, metavar="A,B", help="rows of ycsb, in which * matches any text (default: all)")
     add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
@@ -204,7 +206,7 @@ def options_of(arguments):
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
     quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
-    layers = (flags, from_environment, quick if flags["quick"] else {}, builds.DEFAULTS if flags["mode"] == "builds" else {}, defaults)
+    layers = (flags, from_environment, quick if flags["quick"] else {}, builds.DEFAULTS if flags["mode"] in ("builds", "members") else {}, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
     options = types.SimpleNamespace(**{**flags, **merged})
     options.out = options.out.resolve()
@@ -212,8 +214,8 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "startup", "vertx-client", "heap", "own-clients", "ycsb"):
-        root.error(f"only builds, startup, vertx-client, heap, own-clients and ycsb measure beside a --baseline, found {options.mode}")
+    if options.baseline is not None and options.mode not in ("builds", "members", "startup", "vertx-client", "heap", "own-clients", "ycsb"):
+        root.error(f"only builds, members, startup, vertx-client, heap, own-clients and ycsb measure beside a --baseline, found {options.mode}")
     if (options.profile or options.node_flags or flags["only"]) and options.mode not in ("ycsb", "all"):
         root.error(f"only ycsb takes --only, --profile and --node-flags, found {options.mode}")
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
