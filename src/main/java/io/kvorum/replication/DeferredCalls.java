@@ -3,21 +3,32 @@ package io.kvorum.replication;
 import io.kvorum.port.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Per-replica queues of work that no quorum needs: fetches that only serve read repair, or copies of writes beyond W. A
  * call costs as much as dozens of the items in it, so a busy coordinator lets such items wait for its next call to
- * their replica. New requests prefer the replica with the most waiting items, so that one call serves both purposes.
+ * their replica. New requests prefer a replica that gets a call anyway, and then the one with the most waiting items.
  * Confined to one event loop.
  */
 final class DeferredCalls {
-    static final long LONGEST_MILLIS = 10;
+    /** How long items wait for a call, unless responses take longer than that. */
+    static final long MIN_WAIT_MILLIS = 10;
+
+    /** The wait counts against the peer timeout, and may take this fraction of it. */
+    private static final int TIMEOUT_SHARE = 10;
 
     private final Scheduler scheduler;
     private final int busy;
+    private final long maxWaitMillis;
     private final Map<String, Waiting> waiting = new HashMap<>();
+
+    /** The replicas that get a call in this turn of the event loop. */
+    private final Set<String> called = new HashSet<>();
+
     private int requests;
 
     /**
@@ -33,9 +44,10 @@ final class DeferredCalls {
      * @param busy the number of requests in flight from which the coordinator counts as busy. With fewer, the next call
      *     may be far off
      */
-    DeferredCalls(Scheduler scheduler, int busy) {
+    DeferredCalls(Scheduler scheduler, int busy, long peerTimeoutMillis) {
         this.scheduler = scheduler;
         this.busy = busy;
+        this.maxWaitMillis = peerTimeoutMillis / TIMEOUT_SHARE;
     }
 
     /** Counts a request until {@link #requestEnded}. */
@@ -51,10 +63,15 @@ final class DeferredCalls {
         return requests >= busy;
     }
 
-    void add(String node, Runnable item) {
+    /**
+     * Queues an item. Callers send their next requests when they get responses, so slow responses mean rare calls.
+     *
+     * @param patienceMillis after how long a response from the node counts as late
+     */
+    void add(String node, long patienceMillis, Runnable item) {
+        long millis = Math.max(MIN_WAIT_MILLIS, Math.min(maxWaitMillis, patienceMillis));
         waiting.computeIfAbsent(
-                        node,
-                        first -> new Waiting(new ArrayList<>(), scheduler.after(LONGEST_MILLIS, () -> send(first))))
+                        node, first -> new Waiting(new ArrayList<>(), scheduler.after(millis, () -> send(first))))
                 .items()
                 .add(item);
     }
@@ -68,18 +85,33 @@ final class DeferredCalls {
         }
     }
 
-    /** Among the nodes at or after index {@code place}, moves the node with the most waiting items to that index. */
+    /** Notes that a node gets a call in this turn of the event loop, and says whether that is news. */
+    boolean markCalled(String node) {
+        if (called.isEmpty()) {
+            scheduler.after(0, called::clear);
+        }
+        return called.add(node);
+    }
+
+    boolean isCalled(String node) {
+        return called.contains(node);
+    }
+
+    /** Among the nodes at or after index {@code place}, moves the one that is cheapest to call to that index. */
     void prefer(List<String> nodes, int place) {
         int best = place;
-        for (int i = place + 1; i < nodes.size() && !waiting.isEmpty(); i++) {
-            best = count(nodes.get(i)) > count(nodes.get(best)) ? i : best;
+        for (int i = place + 1; i < nodes.size(); i++) {
+            best = sharers(nodes.get(i)) > sharers(nodes.get(best)) ? i : best;
         }
         if (best != place) {
             nodes.add(place, nodes.remove(best));
         }
     }
 
-    private int count(String node) {
+    private int sharers(String node) {
+        if (isCalled(node)) {
+            return Integer.MAX_VALUE;
+        }
         Waiting ofNode = waiting.get(node);
         return ofNode == null ? 0 : ofNode.items().size();
     }

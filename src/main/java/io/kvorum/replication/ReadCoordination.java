@@ -111,6 +111,12 @@ final class ReadCoordination {
     Future<ReadAnswer> start() {
         shared.deferred().requestBegan();
         answer.future().onComplete(ended -> shared.deferred().requestEnded());
+        for (int i = 0;
+                i < Math.min(required, order.size()) && shared.deferred().isBusy();
+                i++) {
+            // The next reads choose their replicas before this one has looked at its local record.
+            shared.deferred().markCalled(order.get(i));
+        }
         if (order.get(0).equals(settings.self())) {
             look(Record.SMALL_BYTES);
         } else {
@@ -239,7 +245,7 @@ final class ReadCoordination {
         }
         if (crowded && answer.future().succeeded() && observer == null && taken == 0) {
             ports.listener().deferred(ReplicationListener.Kind.READ);
-            shared.deferred().add(node, () -> guarded(() -> fetch(node)));
+            shared.deferred().add(node, shared.hedgeDelay().patienceMillis(0), () -> guarded(() -> fetch(node)));
         } else {
             shared.deferred().send(node);
             fetch(node);

@@ -45,7 +45,7 @@ final class ReadPath {
                 new ReadRepair(settings, ports),
                 new HedgeDelay(settings.peerTimeoutMillis()),
                 largeReads,
-                new DeferredCalls(ports.scheduler(), settings.busy().reads()));
+                new DeferredCalls(ports.scheduler(), settings.busy().reads(), settings.peerTimeoutMillis()));
         this.lists = new ListCoordination.Shared(
                 new HedgeDelay(settings.peerTimeoutMillis()), new PageTurns(settings, ports));
     }
@@ -108,8 +108,8 @@ final class ReadPath {
                 observer == null ? Layout.required(request.r(), QuorumSpec::r) : QuorumSpec::monotonicR;
         Quorum quorum = RequestChecks.quorum(asOf, request.key(), required, FailureCode.READ_QUORUM_UNAVAILABLE);
         checks.requireTime(request.deadlineNanos());
-        ReadCoordination read = new ReadCoordination(
-                        request, askingOrder(quorum.nodes(), reads.hedgeDelay()), quorum, asOf, settings, ports, reads)
+        List<String> order = askingOrder(quorum.nodes(), reads.hedgeDelay());
+        ReadCoordination read = new ReadCoordination(request, order, quorum, asOf, settings, ports, reads)
                 .monotonic(observer)
                 .yieldingToRounds(() -> heedsPromises && observer == null && canSkipReplicas(request, quorum));
         return read.start().transform((answer, failure) -> {

@@ -4,8 +4,11 @@ import io.kvorum.quorum.Quorum;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -27,22 +30,16 @@ final class WriteFanOut {
     private final ReplicationPorts ports;
     private final DeferredCalls deferred;
 
-    /** The peers that get a call in this turn of the event loop anyway. */
-    private final List<String> called = new ArrayList<>();
-
-    /** The peers in {@link #called} whose next copy will be timed. */
-    private final List<String> untimed = new ArrayList<>();
+    /** The peers whose next copy will be timed, because it is the first of a call. */
+    private final Set<String> untimed = new HashSet<>();
 
     /** How long each peer usually takes to store a copy. */
     private final Map<String, Long> smoothedNanos = new HashMap<>();
 
-    /** Whether a peer in {@link #called} is slow, suspected or down, in which case no copy is deferred. */
-    private boolean callsAll;
-
-    WriteFanOut(String self, int busyWrites, ReplicationPorts ports) {
-        this.self = self;
+    WriteFanOut(ReplicationSettings settings, ReplicationPorts ports) {
+        this.self = settings.self();
         this.ports = ports;
-        this.deferred = new DeferredCalls(ports.scheduler(), busyWrites);
+        this.deferred = new DeferredCalls(ports.scheduler(), settings.busy().writes(), settings.peerTimeoutMillis());
     }
 
     /** Counts a write as in flight until it completes. */
@@ -56,44 +53,36 @@ final class WriteFanOut {
      * would then stay on a single disk for longer.
      */
     List<String> spare(Quorum quorum) {
-        if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2 || callsAll) {
+        if (!deferred.isBusy() || quorum.isJoint() || quorum.required() < 2) {
             return List.of();
         }
         List<String> spare = new ArrayList<>(quorum.replicas());
-        spare.remove(self);
-        spare.removeAll(called);
-        while (quorum.replicas().size() - spare.size() < quorum.required()) {
+        int missing = quorum.required() - (spare.remove(self) ? 1 : 0);
+        while (!spare.isEmpty()) {
             deferred.prefer(spare, 0);
-            String next = spare.remove(0);
-            call(next);
-            if (isUnreliable(next, spare)) {
-                callsAll = true;
-                spare.forEach(this::call);
-                return List.of();
+            if (missing <= 0 && !deferred.isCalled(spare.get(0))) {
+                break;
             }
+            String next = spare.remove(0);
+            if (deferred.markCalled(next)) {
+                untimed.add(next);
+            }
+            missing -= isUnreliable(next, spare) ? 0 : 1;
         }
         return spare;
     }
 
     private boolean isUnreliable(String node, List<String> others) {
-        long nanos = smoothedNanos.getOrDefault(node, 0L);
         for (String other : others) {
-            if (nanos > SLOW * smoothedNanos.getOrDefault(other, 0L)) {
+            if (usualNanos(node) > SLOW * usualNanos(other)) {
                 return true;
             }
         }
         return !ports.replicas().isUp(node) || ports.replicas().suspects(node);
     }
 
-    private void call(String node) {
-        if (called.isEmpty()) {
-            ports.scheduler().after(0, () -> {
-                called.clear();
-                callsAll = false;
-            });
-        }
-        called.add(node);
-        untimed.add(node);
+    private long usualNanos(String node) {
+        return smoothedNanos.getOrDefault(node, 0L);
     }
 
     /** Sends a copy now, after the deferred copies for the same peer. */
@@ -109,7 +98,7 @@ final class WriteFanOut {
 
     void defer(String node, Runnable copy) {
         ports.listener().deferred(ReplicationListener.Kind.WRITE);
-        deferred.add(node, copy);
+        deferred.add(node, TimeUnit.NANOSECONDS.toMillis(SLOW * usualNanos(node)), copy);
     }
 
     /** Sends the deferred copies for these peers, because a quorum needs one of them after all. */

@@ -62,7 +62,7 @@ final class WritePath {
         this.forwarder = forwarder;
         this.repeats = new PlainRepeat(settings, ports);
         this.quota = new QuotaCheck(settings, ports, reads, layout);
-        this.copies = new WriteFanOut(settings.self(), settings.busy().writes(), ports);
+        this.copies = new WriteFanOut(settings, ports);
     }
 
     Future<WriteAnswer> write(WriteRequest request) {

@@ -32,6 +32,7 @@ public final class CoordinatorFixture {
     final VirtualTime time = new VirtualTime();
     final ManualReplicas replicas = new ManualReplicas();
     final RecordedEvents events = new RecordedEvents();
+    final ReplicationSettings settings;
     final Ring ring;
     final HintedHandoff hintedHandoff;
     final Coordinator coordinator;
@@ -45,7 +46,7 @@ public final class CoordinatorFixture {
             String self, QuorumSpec spec, ConflictPolicy policy, RepairMode repair, List<String> members, String key) {
         this.ring = Rings.of(1, members, Ring.DEFAULT_VNODES);
         this.key = key;
-        ReplicationSettings settings =
+        this.settings =
                 new ReplicationSettings(self, policy, repair, PEER_TIMEOUT, 100, () -> READ_BYTES, Retention.FOR_EVER);
         ReplicationPorts ports = new ReplicationPorts(replicas, time.clock(), time.scheduler(), events);
         this.hintedHandoff =

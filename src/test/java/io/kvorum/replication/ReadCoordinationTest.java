@@ -45,7 +45,7 @@ class ReadCoordinationTest {
         assertThat(node.events.all()).containsExactly("READ MET");
     }
 
-    /** Answers a read that began while many others waited. */
+    /** Answers a read that began while many others waited, and ends the turn of the loop. */
     private void answerReadAmongMany() {
         node.replicas.lookShows(known);
         for (int i = 1; i < BusyThresholds.DEFAULT.reads(); i++) {
@@ -54,6 +54,7 @@ class ReadCoordinationTest {
         node.replicas.answerAtOnce("node2", recent);
         assertThat(node.read().succeeded()).isTrue();
         assertThat(node.replicas.fetchedFrom()).containsOnly("node2");
+        node.time.runDue();
     }
 
     @Test
@@ -67,12 +68,12 @@ class ReadCoordinationTest {
 
     @Test
     void a_fetch_waits_its_own_time_for_company_although_earlier_ones_have_left_meanwhile() {
-        DeferredCalls deferred = new DeferredCalls(node.time.scheduler(), BusyThresholds.DEFAULT.reads());
+        DeferredCalls deferred = deferredCalls();
         List<String> sent = new ArrayList<>();
-        deferred.add("node2", () -> sent.add("first"));
-        node.time.advance(DeferredCalls.LONGEST_MILLIS - 1);
+        deferred.add("node2", 0, () -> sent.add("first"));
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS - 1);
         deferred.send("node2");
-        deferred.add("node2", () -> sent.add("second"));
+        deferred.add("node2", 0, () -> sent.add("second"));
 
         node.time.advance(1);
 
@@ -80,11 +81,38 @@ class ReadCoordinationTest {
     }
 
     @Test
+    void a_fetch_waits_no_longer_than_a_tenth_of_the_peer_timeout() {
+        List<String> sent = new ArrayList<>();
+        deferredCalls().add("node2", CoordinatorFixture.PEER_TIMEOUT, () -> sent.add("fetch"));
+
+        node.time.advance(CoordinatorFixture.PEER_TIMEOUT / 10 - 1);
+        assertThat(sent).isEmpty();
+        node.time.advance(1);
+
+        assertThat(sent).containsExactly("fetch");
+    }
+
+    @Test
+    void reads_of_one_turn_prefer_a_peer_that_gets_a_call_anyway() {
+        answerReadAmongMany();
+
+        node.read();
+        node.read();
+
+        assertThat(node.replicas.fetchedFrom()).endsWith("node3", "node3", "node3");
+    }
+
+    private DeferredCalls deferredCalls() {
+        return new DeferredCalls(
+                node.time.scheduler(), BusyThresholds.DEFAULT.reads(), CoordinatorFixture.PEER_TIMEOUT);
+    }
+
+    @Test
     void the_remaining_replica_is_repaired_although_no_read_follows() {
         answerReadAmongMany();
         node.replicas.answerAtOnce("node3", old);
 
-        node.time.advance(DeferredCalls.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
         assertThat(node.replicas.storedAt()).containsExactly("node3");
     }

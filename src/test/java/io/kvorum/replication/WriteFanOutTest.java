@@ -54,7 +54,7 @@ class WriteFanOutTest {
         node.replicas.ack("node2");
         assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node2");
 
-        node.time.advance(DeferredCalls.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node3");
     }
@@ -63,7 +63,7 @@ class WriteFanOutTest {
     void a_deferred_copy_is_under_way_no_longer_than_any_other() {
         long deadline = node.time.nanosIn(CoordinatorFixture.PEER_TIMEOUT);
         writeInOneTurn(1);
-        node.time.advance(DeferredCalls.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
         assertThat(node.replicas.stores())
                 .extracting(call -> call.deadlineNanos())
@@ -74,7 +74,7 @@ class WriteFanOutTest {
     void a_deferred_copy_that_fails_gets_a_hint() {
         writeInOneTurn(1);
         node.replicas.ack("node2");
-        node.time.advance(DeferredCalls.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
         node.replicas.failStore("node3", FailureCode.UNAVAILABLE);
 
@@ -87,7 +87,7 @@ class WriteFanOutTest {
         Future<WriteAnswer> write = writeInOneTurn(1).get(0);
         assertThat(write.isComplete()).isFalse();
 
-        node.time.advance(DeferredCalls.LONGEST_MILLIS);
+        node.time.advance(DeferredCalls.MIN_WAIT_MILLIS);
 
         assertThat(write.result().quorumResult().nodes()).containsExactly("node1", "node3");
     }
@@ -126,6 +126,23 @@ class WriteFanOutTest {
     }
 
     @Test
+    void a_copy_waits_twice_as_long_as_its_peer_usually_takes() {
+        writeInOneTurn(1);
+        writeInOneTurn(1);
+        node.time.advance(30);
+        node.replicas.ack("node2");
+        node.replicas.ack("node3");
+        node.replicas.stores().clear();
+
+        writeInOneTurn(1);
+        node.time.advance(59);
+        assertThat(node.replicas.storedAt()).containsExactly("node2");
+        node.time.advance(1);
+
+        assertThat(node.replicas.storedAt()).containsExactly("node2", "node3");
+    }
+
+    @Test
     void writes_that_need_one_replica_or_all_defer_nothing() {
         node.write(QuorumLevel.ONE);
         assertThat(node.replicas.storedAt()).containsExactly("node2", "node3");
@@ -137,8 +154,7 @@ class WriteFanOutTest {
     @Test
     void no_replica_is_spare_during_a_move_or_when_the_chosen_peer_is_down() {
         WriteFanOut copies = new WriteFanOut(
-                "node1",
-                BusyThresholds.DEFAULT.writes(),
+                node.settings,
                 new ReplicationPorts(node.replicas, node.time.clock(), node.time.scheduler(), node.events));
         for (int i = 0; i < BusyThresholds.DEFAULT.writes(); i++) {
             copies.count(Promise.promise().future());
