@@ -118,7 +118,7 @@ final class WriteCoordination {
         // gone.
         long until = ports.nanosIn(settings.peerTimeoutMillis());
         if (lastFailure == null && spare.contains(node)) {
-            copies.defer(node, () -> guarded(() -> store(node, until)));
+            copies.defer(node, request.deadlineNanos(), () -> guarded(() -> store(node, until)));
         } else {
             copies.send(node, () -> store(node, until));
         }

@@ -96,9 +96,16 @@ final class WriteFanOut {
         }
     }
 
-    void defer(String node, Runnable copy) {
-        ports.listener().deferred(ReplicationListener.Kind.WRITE);
-        deferred.add(node, TimeUnit.NANOSECONDS.toMillis(SLOW * usualNanos(node)), copy);
+    /** Lets a copy wait, unless that leaves its peer too little time to stand in for one that stalls. */
+    void defer(String node, long deadlineNanos, Runnable copy) {
+        long patienceMillis = TimeUnit.NANOSECONDS.toMillis(SLOW * usualNanos(node));
+        if (ports.millisUntil(deadlineNanos) < 2 * patienceMillis) {
+            deferred.send(node);
+            copy.run();
+        } else {
+            ports.listener().deferred(ReplicationListener.Kind.WRITE);
+            deferred.add(node, patienceMillis, copy);
+        }
     }
 
     /** Sends the deferred copies for these peers, because a quorum needs one of them after all. */

@@ -125,14 +125,27 @@ class WriteFanOutTest {
         }
     }
 
-    @Test
-    void a_copy_waits_twice_as_long_as_its_peer_usually_takes() {
+    private void letBothPeersTake30Millis() {
         writeInOneTurn(1);
         writeInOneTurn(1);
         node.time.advance(30);
         node.replicas.ack("node2");
         node.replicas.ack("node3");
         node.replicas.stores().clear();
+    }
+
+    @Test
+    void a_write_with_little_time_defers_nothing() {
+        letBothPeersTake30Millis();
+
+        node.coordinator.write(node.request(null, 80, false));
+
+        assertThat(node.replicas.storedAt()).containsExactly("node2", "node3");
+    }
+
+    @Test
+    void a_copy_waits_twice_as_long_as_its_peer_usually_takes() {
+        letBothPeersTake30Millis();
 
         writeInOneTurn(1);
         node.time.advance(59);
