@@ -24,6 +24,9 @@ final class CallBacklog {
      */
     private static final int ALLOWANCE_DIVISOR = 32;
 
+    /** At this multiple of the limit the allowances end, so that many frozen peers leave room for those that respond. */
+    private static final int ALLOWANCE_LIMIT_FACTOR = 2;
+
     private final LongSupplier limit;
     private final BooleanSupplier isAnyPeerResponsive;
     private long bytes;
@@ -54,7 +57,7 @@ final class CallBacklog {
                 long max = limit.getAsLong();
                 boolean isRefused = bytes > max
                         && ((mustQueue && bytes > HARD_LIMIT_FACTOR * max)
-                                || (ofPeer > max / ALLOWANCE_DIVISOR
+                                || ((ofPeer > max / ALLOWANCE_DIVISOR || bytes > ALLOWANCE_LIMIT_FACTOR * max)
                                         && !isResponsive.getAsBoolean()
                                         && isAnyPeerResponsive.getAsBoolean()));
                 add(isRefused ? 0 : itemBytes + OBJECT_BYTES);

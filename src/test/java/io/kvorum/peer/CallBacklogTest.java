@@ -47,12 +47,13 @@ class CallBacklogTest {
     }
 
     @Test
-    void sixteen_frozen_peers_hold_what_one_does_and_a_small_allowance_each() {
+    void any_number_of_frozen_peers_hold_twice_the_limit_and_leave_room_for_those_that_respond() {
         assertThat(Stream.generate(() -> peer(false))
-                        .limit(16)
+                        .limit(48)
                         .mapToLong(this::fill)
                         .sum())
-                .isEqualTo(10 + 15);
+                .isEqualTo(20);
+        assertThat(fill(peer(true))).isEqualTo(20);
     }
 
     @Test
