@@ -149,6 +149,11 @@ public final class Levels {
         return members.stream().mapToInt(id -> said(id).requires()).reduce(own.requires(), Math::max);
     }
 
+    /** Whether a member has reported that it uses this level, which proves that the cluster has reached it. */
+    public boolean isUsedByAny(Collection<String> members, int level) {
+        return maxUsed(members) >= level;
+    }
+
     /** Whether a member is known not to speak this level, so that the cluster cannot reach it without an operator. */
     public boolean isHeldBack(Collection<String> members, int level) {
         return members.stream().anyMatch(id -> (id.equals(node) || heard.containsKey(id)) && said(id).speaks() < level);

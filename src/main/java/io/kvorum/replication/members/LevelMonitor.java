@@ -171,11 +171,14 @@ public final class LevelMonitor implements TopologyListener {
 
     /**
      * Describes which members keep the cluster below the highest level that this node speaks, and why; empty if none
-     * does.
+     * does. A node that is only catching up with the cluster's level, such as a newcomer, blames nobody.
      */
     public List<String> holdingBack() {
         int speaks = levels.own().speaks();
-        return levels.own().uses() < speaks ? levels.holdingBack(topology.memberIds(), speaks) : List.of();
+        List<String> members = topology.memberIds();
+        return levels.own().uses() >= speaks || topology.isJoining(levels.node()) || levels.isUsedByAny(members, speaks)
+                ? List.of()
+                : levels.holdingBack(members, speaks);
     }
 
     /**

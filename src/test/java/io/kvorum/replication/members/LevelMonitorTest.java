@@ -123,6 +123,24 @@ class LevelMonitorTest implements LevelMonitor.Ports {
     }
 
     @Test
+    void silent_member_does_not_hold_back_a_level_that_another_one_uses() {
+        LevelMonitor watch = watch(TWO.join(new Member("node3", "node3:8080")));
+        watch.hear("node2", "build=2,speaks=2,requires=2,uses=2");
+        written();
+
+        assertThat(watch.levels().own().uses()).isEqualTo(1);
+        assertThat(watch.holdingBack()).isEmpty();
+    }
+
+    @Test
+    void joining_node_that_has_heard_no_member_yet_blames_nobody() {
+        Topology members = Topology.initial(List.of(new Member("node2", "kv2:1")));
+
+        assertThat(watch(members.apply(new Member("node1", "kv1:1"))).holdingBack())
+                .isEmpty();
+    }
+
+    @Test
     void the_members_rise_when_the_last_one_that_held_them_back_is_let_go() {
         LevelMonitor watch = watch(TWO);
         watch.hear("node2", null);
