@@ -15,11 +15,19 @@ import java.util.Map;
  * @param next the move in progress; null if there is none
  * @param wanted what operators have requested and the cluster does not have yet; null if there is nothing
  * @param absentFromLast the members that the last move went on without, sorted; empty below level 7
+ * @param beforeLast the number of the move that was completed before the last one, which tells those members whether
+ *     they have missed more than one switch; 0 if there was no such move, or no member was absent
  * @param absent the members that the move in progress goes on without, sorted; empty below level 7. They need neither
  *     deliver nor copy keys, because the other replicas do both in their place
  */
 public record ElectedLayout(
-        long version, Move last, Move next, LayoutChange wanted, List<String> absentFromLast, List<String> absent) {
+        long version,
+        Move last,
+        Move next,
+        LayoutChange wanted,
+        List<String> absentFromLast,
+        long beforeLast,
+        List<String> absent) {
     /** The state of a cluster that has never had a move. */
     public static final ElectedLayout NONE = new ElectedLayout(0, null, null, null);
 
@@ -37,15 +45,23 @@ public record ElectedLayout(
         if ((last == null && !absentFromLast.isEmpty()) || (next == null && !absent.isEmpty())) {
             throw new IllegalArgumentException("the layout names absent members, but no layout change");
         }
+        if (beforeLast < 0 || (beforeLast > 0 && absentFromLast.isEmpty())) {
+            throw new IllegalArgumentException("the number of the previous layout change is out of range");
+        }
     }
 
     /** Creates a layout whose moves involve all members. */
     public ElectedLayout(long version, Move last, Move next, LayoutChange wanted) {
-        this(version, last, next, wanted, List.of(), List.of());
+        this(version, last, next, wanted, List.of(), 0, List.of());
     }
 
     public boolean isMoving() {
         return next != null;
+    }
+
+    /** The number of the last completed move; 0 before the first switch. */
+    public long lastNumber() {
+        return last == null ? 0 : last.number();
     }
 
     /** The N, W and R of all nodes; null if no move has changed them. */
@@ -70,7 +86,7 @@ public record ElectedLayout(
 
     /** The successor in which an operator requests this change, or withdraws the request if the change is null. */
     public ElectedLayout wanting(LayoutChange changeOrNull) {
-        return new ElectedLayout(version + 1, last, next, changeOrNull, absentFromLast, absent);
+        return new ElectedLayout(version + 1, last, next, changeOrNull, absentFromLast, beforeLast, absent);
     }
 
     /** The successor that begins a move. */
@@ -80,22 +96,23 @@ public record ElectedLayout(
 
     /** The successor that begins a move without these members. */
     public ElectedLayout begun(Move move, LayoutChange changeOrNull, List<String> without) {
-        return new ElectedLayout(version + 1, last, move, changeOrNull, absentFromLast, without);
+        return new ElectedLayout(version + 1, last, move, changeOrNull, absentFromLast, beforeLast, without);
     }
 
     /** The successor in which the move goes on without these members. They must include those that are absent now. */
     public ElectedLayout continuedWithout(List<String> members) {
-        return new ElectedLayout(version + 1, last, next, wanted, absentFromLast, members);
+        return new ElectedLayout(version + 1, last, next, wanted, absentFromLast, beforeLast, members);
     }
 
     /** The successor that switches to the next layout. */
     public ElectedLayout switched(LayoutChange stillWantedOrNull) {
-        return new ElectedLayout(version + 1, next, null, stillWantedOrNull, absent, List.of());
+        return new ElectedLayout(
+                version + 1, next, null, stillWantedOrNull, absent, absent.isEmpty() ? 0 : lastNumber(), List.of());
     }
 
     /** The successor that calls the move off but keeps the requested change, so that the move can begin again. */
     public ElectedLayout calledOff() {
-        return new ElectedLayout(version + 1, last, null, wanted, absentFromLast, List.of());
+        return new ElectedLayout(version + 1, last, null, wanted, absentFromLast, beforeLast, List.of());
     }
 
     /**
@@ -104,7 +121,7 @@ public record ElectedLayout(
      */
     public ElectedLayout cancelled(List<String> joining) {
         LayoutChange dismissal = joining.isEmpty() ? null : LayoutChange.removing(joining);
-        return new ElectedLayout(version + 1, last, null, dismissal, absentFromLast, List.of());
+        return new ElectedLayout(version + 1, last, null, dismissal, absentFromLast, beforeLast, List.of());
     }
 
     /** The later of the two layouts. Commutative. */

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * <pre>2|1/5/a:east,b:west,c:north/n=3,w=2,r=2/b=kv2:8080,c=kv3:8080/||n=1,w=1,r=1/off//b,c</pre>
  *
  * <p>From level 7, a fifth part names the members that are absent from the last move and from the next, if there are
- * any: {@code |c/c,d}.
+ * any, and then {@link ElectedLayout#beforeLast} unless it is 0: {@code |c/c,d/4}.
  *
  * <p>Decoding throws {@link IllegalArgumentException} for any text that encoding would not have produced.
  */
@@ -23,9 +23,10 @@ final class LayoutCodec {
     private LayoutCodec() {}
 
     static String encode(ElectedLayout layout) {
+        String beforeLast = layout.beforeLast() == 0 ? "" : "/" + layout.beforeLast();
         String absent = layout.absentFromLast().isEmpty() && layout.absent().isEmpty()
                 ? ""
-                : "|" + joined(layout.absentFromLast()) + "/" + joined(layout.absent());
+                : "|" + joined(layout.absentFromLast()) + "/" + joined(layout.absent()) + beforeLast;
         return layout.version() + "|" + encode(layout.last()) + "|" + encode(layout.next()) + "|"
                 + encode(layout.wanted()) + absent;
     }
@@ -69,13 +70,15 @@ final class LayoutCodec {
         String[] parts = split(text, "\\|", 4);
         String[] rest = parts[3].split("\\|", 2);
         String[] absent = split(rest.length == 2 ? rest[1] : "/", "/", 2);
+        String[] tail = absent[1].split("/", 2);
         ElectedLayout layout = new ElectedLayout(
                 Long.parseLong(parts[0]),
                 move(parts[1]),
                 move(parts[2]),
                 change(rest[0]),
                 ids(absent[0]),
-                ids(absent[1]));
+                tail.length == 2 ? Long.parseLong(tail[1]) : 0,
+                ids(tail[0]));
         if (!encode(layout).equals(text)) {
             throw new IllegalArgumentException("the ring layout is malformed");
         }

@@ -103,4 +103,16 @@ class LayoutCodecTest {
         assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse(plain + "|/"));
         assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse(plain + "|c/"));
     }
+
+    @Test
+    void switch_names_the_move_before_it_only_for_absent_members() {
+        ElectedLayout moving = ElectedLayout.parse("4|1/5/a,b,c///|4/6/a,b,c///|");
+        ElectedLayout without = moving.continuedWithout(List.of("c")).switched(null);
+
+        assertThat(moving.switched(null)).hasToString("5|4/6/a,b,c///||");
+        assertThat(without).hasToString("6|4/6/a,b,c///|||c//1");
+        assertThat(ElectedLayout.parse(without.toString())).isEqualTo(without);
+        assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse("6|4/6/a,b,c///|||c//0"));
+        assertThatIllegalArgumentException().isThrownBy(() -> ElectedLayout.parse("6|4/6/a,b,c///|||c//-1"));
+    }
 }

@@ -35,6 +35,18 @@ final class Departure {
                                 : Stream.concat(silent.stream(), busy(plan)).toList());
     }
 
+    /**
+     * The receiving members that alone keep a leaver in service from leaving by a move; empty if there are none, or if
+     * the move could not run after they have finished either.
+     */
+    static List<String> worthWaitingFor(String leaver, MovePlan plan) {
+        List<String> busy = busy(plan).toList();
+        boolean isInService = !plan.silent().contains(leaver) && !busy.contains(leaver);
+        return isInService && !canMove(leaver, plan) && !plan.hasBlockedVoter() && plan.canDoWithout(plan.silent())
+                ? busy
+                : List.of();
+    }
+
     /** The members that respond, but do not serve all their keys yet. */
     private static Stream<String> busy(MovePlan plan) {
         return plan.nodes().stream()

@@ -139,6 +139,9 @@ final class OperatorRequests {
         return fit.plan(MovePlanner.move(topology, change, List.of(), present)).compose(alone -> {
             Move move = Departure.needsMove(id, topology, alone) ? moveWithOutstanding(id, topology, alone) : null;
             return (move == null ? Future.succeededFuture(alone) : fit.plan(move)).compose(plan -> {
+                if (move != null) {
+                    requireNoWait(id, plan);
+                }
                 boolean moves = move != null && Departure.canMove(id, plan);
                 requireRoom(id, moves ? plan : alone);
                 return moves
@@ -174,6 +177,18 @@ final class OperatorRequests {
             throw refusalToRemove(
                     leaver,
                     leaver + " cannot leave in addition to the layout change in progress: " + impossible.getMessage());
+        }
+    }
+
+    /** Refuses an immediate removal, which could fail requests, if a move will be possible shortly. */
+    private static void requireNoWait(String leaver, MovePlan plan) {
+        List<String> receiving = Departure.worthWaitingFor(leaver, plan);
+        if (!receiving.isEmpty()) {
+            throw refusalToRemove(
+                    leaver,
+                    "Removing " + leaver + " now could fail requests, because there is no response from "
+                            + NodeNames.format(plan.silent()) + ". Try again when the transfer of keys to "
+                            + NodeNames.format(receiving) + " has finished");
         }
     }
 

@@ -166,14 +166,16 @@ public final class HintedHandoff implements Hints {
     }
 
     /**
-     * Drops the hints of reserved keys for peers that were not replicas on this ring, which has just been replaced.
+     * Drops the hints of reserved keys for peers that were not replicas on the ring that has just been replaced.
      * Purges may have left such a peer out, so if it becomes a replica again, it has no promise floor at first that
      * would refuse a purged value.
+     *
+     * @param copied the nodes that have just joined by a move, and so have copied the floor of their new ranges
      */
-    public void dropReservedOfFormerReplicas(Ring before) {
+    public void dropReservedOfFormerReplicas(Ring before, Ring now, List<String> copied) {
         for (Missed one : missed.values()) {
             if (!one.isOwn() && !one.queue.isEmpty()) {
-                KeyRanges replicated = before.rangesOf(one.node);
+                KeyRanges replicated = (copied.contains(one.node) ? now : before).rangesOf(one.node);
                 one.queue.all().stream()
                         .filter(hint -> !replicated.contains(hint.key())
                                 && hint.versioned().isReserved())

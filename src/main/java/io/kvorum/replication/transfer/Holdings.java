@@ -95,14 +95,12 @@ record Holdings(RingMembers held, List<Member> sources, long since, SkippedEpoch
 
     /**
      * The ring whose ranges, under the settled N, a member that {@link #wasAbsent} has replicated throughout. It is
-     * empty if the zones have changed, or the member may have missed an earlier switch too: the member list does not
+     * empty if the zones have changed, or the member has missed an earlier switch too: the member list does not
      * say which keys that layout took away for a while.
      */
     static RingMembers throughAbsence(String self, Topology settled, Topology current) {
-        Move last = current.layout().last();
-        ElectedLayout known = settled.layout();
-        // Another move would have taken two elections, before the one that began the last move.
-        boolean missedOneSwitch = known.isMoving() ? last.equals(known.next()) : last.number() - known.version() <= 2;
+        boolean missedOneSwitch =
+                current.layout().beforeLast() == settled.layout().lastNumber();
         return missedOneSwitch && current.ringOf(settled.memberIds()).equals(settled.ringMembers())
                 ? of(self, settled, current).held()
                 : RingMembers.NONE;

@@ -80,6 +80,7 @@ class AbsentMemberSchedulesTest {
         MoveTraffic traffic = trafficBeside(script, 3, 6);
 
         script.configure("{\"node\":{\"zone\":\"z3\"}}", 7).start(7);
+        script.until("the zone", () -> !script.topology(1).attributesOf("node7").isEmpty());
         assertThat(script.set(1, members(1, 2, 4, 5, 7))).isEqualTo("ok");
 
         traffic.assertNothingFailedAmong(1, 2, 4, 5, 7);
@@ -181,6 +182,78 @@ class AbsentMemberSchedulesTest {
         script.release();
         script.until("the keys", () -> !script.node(3).process().isReceiving());
         assertThat(script.client().get(3, gained, FROM_ONE)).isEqualTo("v");
+    }
+
+    @Test
+    void member_that_missed_one_switch_serves_and_votes_at_once_however_many_elections_led_to_it() {
+        MoveScript script = MoveScript.of(4);
+        script.start(5);
+        awaitSwitchTo(script, 1, 2, 3, 4, 5);
+        script.pass(NOTICED_MILLIS);
+        String kept = script.keyWhose(1, replicas -> replicas.containsAll(ids(2, 3)));
+        assertThat(script.client().put(1, kept, "mine", IF_ABSENT)).isEqualTo(WRITTEN);
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        script.hold(".* transfer");
+        assertThat(script.set(1, members(1, 2, 3, 4))).isEqualTo("ok");
+        script.reach(Stage.BEGUN);
+        assertThat(script.cancel(1)).isEqualTo("ok");
+        script.release();
+        assertThat(leave(script, 5)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        script.pass(NOTICED_MILLIS);
+        script.kill(2, 5);
+        script.drop(".* transfer");
+
+        script.start(3);
+        script.pass(NOTICED_MILLIS);
+
+        assertThat(script.node(3).process().isReceiving()).isTrue();
+        assertThat(script.client().get(3, kept)).isEqualTo("mine");
+        assertThat(script.client().get(3, kept, LINEARIZABLE)).isEqualTo("mine");
+        assertThat(script.client().put(3, kept, "yours", IF_ABSENT)).startsWith("precondition_failed");
+    }
+
+    @Test
+    void leave_beside_a_dead_member_is_refused_until_a_returned_one_has_its_keys() {
+        MoveScript script = MoveScript.of(6);
+        script.kill(3);
+        script.pass(OVERDUE_MILLIS);
+        assertThat(leave(script, 6)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 4, 5);
+        script.hold(".* transfer");
+        script.start(3);
+        script.kill(2);
+        script.pass(OVERDUE_MILLIS);
+
+        assertThat(leave(script, 5)).startsWith("member_conflict").contains("from node2", "to node3", "--force");
+
+        script.release();
+        script.until("the keys", () -> !script.node(3).process().isReceiving());
+        script.pass(NOTICED_MILLIS);
+        assertThat(leave(script, 5)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        assertThat(script.topology(1).layout().last().leaving()).isEqualTo(ids(5));
+    }
+
+    @Test
+    void hint_of_a_lock_for_a_newcomer_outlasts_its_switch() {
+        MoveScript script = new MoveScript(3)
+                .configure("{\"limits\":{\"hintRecords\":100}}")
+                .found();
+        script.wish(1, 2, 3, 4);
+        script.copyButHoldSwitch();
+        script.kill(4);
+        List<String> keys = IntStream.range(0, 5).mapToObj(i -> "key" + i).toList();
+        keys.forEach(key ->
+                assertThat(script.client().put(1, key, "mine", IF_ABSENT)).isEqualTo(WRITTEN));
+        script.release();
+        awaitSwitchTo(script, 1, 2, 3, 4);
+        String gained = script.keyWhose(1, replicas -> replicas.contains("node4"));
+        assertThat(keys).contains(gained);
+
+        assertThat(IntStream.of(1, 2, 3).mapToObj(at -> script.must(at, new CoordinatorMessages.GetHints(gained))))
+                .anySatisfy(hints -> assertThat(hints).containsKey("node4"));
     }
 
     /** Kills one of four members, and removes another by a move. */
