@@ -32,8 +32,8 @@ public record CleanupReports(long version, long move, Map<String, Place> members
             .thenComparingInt(report -> report.stayed().size())
             .thenComparingInt(report -> -report.n());
 
-    /** What must be unchanged for a member to count as having stayed; see {@link MemberEntry#changedAt}. */
-    public record Place(long changedAt, String zone) {}
+    /** What must be unchanged for a member to count as having stayed; see {@link MemberEntry#joinedAt}. */
+    public record Place(long joinedAt, String zone) {}
 
     /**
      * One member's report.
@@ -114,7 +114,7 @@ public record CleanupReports(long version, long move, Map<String, Place> members
         Map<String, Place> places = new HashMap<>();
         later.entries().stream()
                 .filter(MemberEntry::isMember)
-                .forEach(entry -> places.put(entry.id(), new Place(entry.changedAt(), ring.zoneOf(entry.id()))));
+                .forEach(entry -> places.put(entry.id(), new Place(entry.joinedAt(), ring.zoneOf(entry.id()))));
         List<String> stayed = ring.ids().stream()
                 .filter(id -> places.get(id).equals(members.get(id)) && keepsZone(id, later))
                 .filter(id -> next == null || next.members().contains(id))

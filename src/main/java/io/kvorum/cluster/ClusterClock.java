@@ -63,6 +63,11 @@ public final class ClusterClock implements Clock {
     }
 
     @Override
+    public long machineMillis() {
+        return machine.wallMillis();
+    }
+
+    @Override
     public long nanoTime() {
         return machine.nanoTime();
     }

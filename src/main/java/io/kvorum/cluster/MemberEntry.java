@@ -1,5 +1,6 @@
 package io.kvorum.cluster;
 
+import io.kvorum.version.WholeNumber;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Locale;
@@ -44,6 +45,12 @@ public record MemberEntry(
      * automatically.
      */
     public static final String FOUNDER = "founder";
+
+    /**
+     * The epoch of joining, and that of the last change of address, as {@code 3-8}. The member list sets this attribute,
+     * not the node. It is void unless the second epoch is {@code changedAt}.
+     */
+    private static final String JOINED = "joined";
 
     private static final Pattern NAME = Pattern.compile("[a-z][A-Za-z0-9]{0,31}");
     /** The form of an attribute's value: no spaces, and nothing that JSON would have to escape. */
@@ -106,7 +113,29 @@ public record MemberEntry(
     }
 
     MemberEntry described(long epoch, Map<String, String> other) {
-        return new MemberEntry(member, status, changedAt, epoch, new TreeMap<>(other));
+        SortedMap<String, String> all = new TreeMap<>(other);
+        if (attributes.containsKey(JOINED)) {
+            all.put(JOINED, attributes.get(JOINED));
+        }
+        return new MemberEntry(member, status, changedAt, epoch, all);
+    }
+
+    /** The attributes that the node has reported about itself. */
+    SortedMap<String, String> reported() {
+        if (!attributes.containsKey(JOINED)) {
+            return attributes;
+        }
+        SortedMap<String, String> own = new TreeMap<>(attributes);
+        own.remove(JOINED);
+        return Collections.unmodifiableSortedMap(own);
+    }
+
+    /** An epoch since which the node has had its status. Unlike {@code changedAt}, it outlasts a change of address. */
+    public long joinedAt() {
+        String[] epochs = attributes.getOrDefault(JOINED, "").split("-", -1);
+        return epochs.length == 2 && WholeNumber.parse(epochs[1]) == changedAt
+                ? Math.max(1, WholeNumber.parse(epochs[0]))
+                : changedAt;
     }
 
     /** This entry with another status as of the given epoch, or as of its last change if that is later. */
@@ -121,7 +150,12 @@ public record MemberEntry(
     }
 
     MemberEntry moved(long epoch, Member elsewhere) {
-        return new MemberEntry(elsewhere, status, epoch, describedAt, attributes);
+        SortedMap<String, String> all = new TreeMap<>(attributes);
+        // While an entry has no attributes, some members may be unable to read any.
+        if (!all.isEmpty()) {
+            all.put(JOINED, joinedAt() + "-" + epoch);
+        }
+        return new MemberEntry(elsewhere, status, epoch, describedAt, all);
     }
 
     public String id() {

@@ -450,7 +450,7 @@ public final class Topology {
     /** The attributes in a node's {@link MemberEntry}; empty if it has none, or is unknown. */
     public SortedMap<String, String> attributesOf(String id) {
         MemberEntry entry = content.entryOf(id);
-        return entry == null ? Collections.emptySortedMap() : entry.attributes();
+        return entry == null ? Collections.emptySortedMap() : entry.reported();
     }
 
     /** Whether the id is a member, or was one once. */

@@ -487,8 +487,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
             Coordinator.guarded(() -> incarnationMonitor.hear(node, incarnation, knows))
                     .onComplete(heard);
         }
-        incarnationMonitor.hearList(node, response.header(InternalHeaders.TOPOLOGY));
         String levels = response.header(InternalHeaders.LEVEL);
+        incarnationMonitor.hearList(node, response.header(InternalHeaders.TOPOLOGY), levels);
         if (levelMonitor.isNews(node, levels) && tellsOf(membership.topology(), response)) {
             levelMonitor.hear(node, levels);
         }

@@ -10,6 +10,11 @@ public interface Clock {
         return wallMillis();
     }
 
+    /** The machine's own wall clock, however wrong. It alone shows at once that the machine was suspended. */
+    default long machineMillis() {
+        return wallMillis();
+    }
+
     /** Monotonic clock, nanoseconds since an arbitrary origin. For deadlines and durations. */
     long nanoTime();
 

@@ -23,6 +23,7 @@ final class PurgeStatusCodec {
     private static final String RECEIVING = "receiving";
     private static final String STATE = "state";
     private static final String AWAITED = "awaited";
+    private static final String FOREVER = "keepsForever";
 
     private PurgeStatusCodec() {}
 
@@ -34,6 +35,9 @@ final class PurgeStatusCodec {
                 .put(RECEIVING, status.state() == State.COMPLETE || status.state() == State.UNVERIFIED ? 0 : 1)
                 .put(STATE, status.state().name().toLowerCase(Locale.ROOT))
                 .put(AWAITED, String.join(",", new TreeSet<>(status.awaited())));
+        if (status.keepsForever()) {
+            json.put(FOREVER, 1);
+        }
         return CleanupReportsCodec.write(status.cleanups(), json).seal();
     }
 
@@ -49,7 +53,8 @@ final class PurgeStatusCodec {
                     horizon,
                     json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING,
                     Set.of(),
-                    CleanupReports.NONE);
+                    CleanupReports.NONE,
+                    false);
         }
         String awaited = json.text(AWAITED);
         try {
@@ -57,7 +62,8 @@ final class PurgeStatusCodec {
                     horizon,
                     State.valueOf(json.text(STATE).toUpperCase(Locale.ROOT)),
                     awaited.isEmpty() ? Set.of() : Set.of(awaited.split(",", -1)),
-                    CleanupReportsCodec.read(json));
+                    CleanupReportsCodec.read(json),
+                    json.has(FOREVER));
         } catch (IllegalArgumentException e) {
             throw MalformedRecordException.content("the state is unknown, or a node is named twice");
         }

@@ -146,7 +146,7 @@ final class QuotaCheck {
                 Map.of("prefix", prefix, "usedBytes", usage.usedBytes(), "limitBytes", usage.limitBytes()));
     }
 
-    /** Explains why deleting keys would not free the quota now; empty if it would. */
+    /** Explains why deleting keys might not free the quota now; empty if it would. */
     private String purgeObstacle() {
         if (!settings.retention().isLimited()) {
             return ". Deleted keys still use some of the quota, because tombstones.keepSeconds is 0";
@@ -156,7 +156,7 @@ final class QuotaCheck {
                 .toList();
         return down.isEmpty()
                 ? ""
-                : ". Deleted keys still use some of the quota until you start or remove the "
+                : ". Deleted keys may keep using some of the quota until you start or remove the "
                         + (down.size() == 1 ? "node that is down: " : "nodes that are down: ")
                         + String.join(", ", down);
     }

@@ -35,6 +35,7 @@ final class ReadCoordination {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Shared shared;
+    private final long beganMillis;
     private final ReadTally tally;
     private final Promise<ReadAnswer> answer = Promise.promise();
     private Scheduler.Cancellable alarm = () -> {};
@@ -86,6 +87,7 @@ final class ReadCoordination {
         this.settings = settings;
         this.ports = ports;
         this.shared = shared;
+        this.beganMillis = ports.clock().machineMillis();
         this.tally = new ReadTally(
                 request.key(), quorum.isJoint() ? quorum : new Quorum(order, required), settings.policy());
     }
@@ -354,7 +356,7 @@ final class ReadCoordination {
                                     quorum.next().replicas().size()))
                     : null;
             blocking = new BlockingRepair(
-                    shared.repair().ofRead(request.deadlineNanos()),
+                    shared.repair().ofRead(request.deadlineNanos(), beganMillis),
                     plan,
                     new Quorum(quorum.replicas(), holders, next),
                     settings.policy());
@@ -385,7 +387,7 @@ final class ReadCoordination {
         }
         RepairPlan plan = tally.repairPlan();
         if (blocking == null || !blocking.coversAll(plan)) {
-            shared.repair().ofRead(request.deadlineNanos()).run(plan);
+            shared.repair().ofRead(request.deadlineNanos(), beganMillis).run(plan);
         }
     }
 

@@ -27,12 +27,22 @@ public final class ReadRepair {
     /**
      * The repair for a client's read, which sends nothing long after the read's deadline. Purges do not ask a coordinator
      * that is no replica, so the key may have been deleted and purged while this node was frozen.
+     *
+     * @param beganMillis {@link io.kvorum.port.Clock#machineMillis} when the read began. The monotonic clock can stand
+     *     still while a machine is suspended
      */
-    ReadRepair ofRead(long deadlineNanos) {
+    public ReadRepair ofRead(long deadlineNanos, long beganMillis) {
         Retention retention = settings.retention();
-        long lastNanos = deadlineNanos + TimeUnit.MILLISECONDS.toNanos(retention.underWayMillis() / 2);
+        long graceMillis = retention.underWayMillis() / 2;
+        long lastNanos = deadlineNanos + TimeUnit.MILLISECONDS.toNanos(graceMillis);
+        long lastMillis = beganMillis + retention.longestRequestMillis() + graceMillis;
+        // The limit holds even if this node keeps tombstones forever, because the others purge while it is frozen.
         return new ReadRepair(
-                settings, ports, () -> retention.isLimited() && ports.clock().nanoTime() - lastNanos > 0);
+                settings,
+                ports,
+                () -> graceMillis > 0
+                        && (ports.clock().nanoTime() - lastNanos > 0
+                                || ports.clock().machineMillis() > lastMillis));
     }
 
     /**

@@ -188,6 +188,18 @@ class CleanupReportsTest {
     }
 
     @Test
+    void member_stays_through_changes_of_its_address_but_not_through_leaving() {
+        topology = topology.describe("n1", Map.of(MemberEntry.LEVEL, "7"));
+        topology = topology.move(new Member("n1", "elsewhere:1")).describe("n1", Map.of(MemberEntry.LEVEL, "8"));
+        topology = topology.move(new Member("n1", "elsewhere:2"));
+        assertThat(reports.asOf(topology, SPEC).hasCleanedUp("n0", 3)).isTrue();
+
+        topology = topology.leave("n1").join(new Member("n1", "elsewhere:3"));
+
+        assertThat(reports.asOf(topology, SPEC).of("n0").stayed()).hasSize(7).doesNotContain("n1");
+    }
+
+    @Test
     void reports_survive_their_encoding() throws MalformedRecordException {
         topology = topology.join(member(9));
         begin(List.of("n1"), 4, Map.of());

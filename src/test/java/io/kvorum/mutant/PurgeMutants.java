@@ -10,6 +10,9 @@ final class PurgeMutants {
     private static final String REPORTS = "cluster.CleanupReportsTest#";
     private static final String HOLDERS = "replication/members/KeyHolders.java";
     private static final String CHECK = "replication/purge/CleanupCheck.java";
+    private static final String VOUCHING = "sim.expiry.VouchingSchedulesTest#";
+    private static final String MONITOR_TEST = "replication.members.IncarnationMonitorTest#";
+    private static final String VOUCHERS = "replication/members/Vouchers.java";
     private static final String ROLLBACK = "sim.expiry.RollbackSchedulesTest#";
 
     static final List<Mutant> ALL = List.of(
@@ -65,7 +68,7 @@ final class PurgeMutants {
                             "A node agrees to a purge although a member would not recognize its old files.")
                     .in(
                             "replication/quarantine/IncarnationAdvance.java",
-                            "host.formerReplicas().holders().canDoWithout(silent)",
+                            "canDoWithout(silent) && Collections.disjoint(silent, holders)",
                             "true")
                     .caughtByTest(
                             ROLLBACK + "nothing_is_purged_while_a_member_could_vouch_for_the_old_files",
@@ -76,7 +79,10 @@ final class PurgeMutants {
                             ROLLBACK + "purged_value_is_set_aside_although_the_others_have_restarted",
                             "a disk must be rolled back past a purge"),
             Mutant.of("one-witness-suffices", "A value is set aside although a replica that took it has lost its data.")
-                    .in("replication/quarantine/PurgeEvidence.java", "witnesses >= witnessesNeeded", "witnesses > 0")
+                    .in(
+                            "replication/quarantine/PurgeEvidence.java",
+                            "witnesses + younger >= witnessesNeeded",
+                            "witnesses > 0")
                     .caughtByTest(PURGE_SEEDS, "several disks must be rolled back beside a full node"),
             Mutant.of("doubt-not-awaited", "One node on old files keeps purged values after an unfinished handover.")
                     .in("replication/quarantine/PurgeEvidence.java", "unsure.isEmpty()", "true")
@@ -174,8 +180,8 @@ final class PurgeMutants {
             Mutant.of("report-before-snapshot", "A node reports a cleanup that a crash would undo.")
                     .in(CHECK, "answers -> answers != null", "answers -> true")
                     .caughtByTest(
-                            DEAD + "former_replica_that_has_cleaned_up_holds_nothing_back_and_a_crash_restores_nothing",
-                            "the node must lose power before its next snapshot"),
+                            DEAD + "former_replica_is_asked_until_a_snapshot_covers_its_cleanup",
+                            "the node's snapshots must fail"),
             Mutant.of("report-before-advance", "Files from before a cleanup pass for the latest.")
                     .in(CHECK, "advance.advanceNow()", "Future.succeededFuture(true)")
                     .caughtByTest(
@@ -200,14 +206,17 @@ final class PurgeMutants {
                             DEAD + "frozen_coordinator_repairs_nothing_after_the_purge",
                             "a node must freeze in the middle of a read"),
             Mutant.of("one-member-vouches", "A member that missed a purge lets a node serve its old files.")
-                    .in("replication/quarantine/Quarantine.java", "members.incarnationMonitor().requireMajority();", "")
+                    .in(
+                            "replication/quarantine/Quarantine.java",
+                            "members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);",
+                            "")
                     .caughtByTest(
                             DEAD + "member_that_missed_the_purge_cannot_vouch_for_old_files",
                             "only that member must respond"),
             Mutant.of(
                             "voucher-with-longer-list-counts",
                             "A node counts a majority of the short member list in its old files.")
-                    .in("replication/members/Vouchers.java", " && caughtUpWith.contains(node)", "")
+                    .in(VOUCHERS, "topology.digest().equals(lists.get(node))", "true")
                     .caughtByTest(
                             "replication.members.IncarnationMonitorTest#voucher_counts_only_once_this_node_has_its_member_list",
                             "the cluster must have grown since the copy"),
@@ -216,6 +225,75 @@ final class PurgeMutants {
                     .caughtByTest(
                             REPORTS + "silent_members_must_be_too_few_to_vouch_under_the_list_that_they_last_had",
                             "half of the members must be silent"),
+            Mutant.of("restart-needs-majority", "After a power cut, a key waits for members that do not replicate it.")
+                    .in("replication/members/IncarnationMonitor.java", "vouchers.sharedRanges()", "KeyRanges.NONE")
+                    .caughtByTest(
+                            VOUCHING + "key_is_served_after_a_power_cut_as_soon_as_a_quorum_of_its_replicas_is_back",
+                            "most members must stay down"),
+            Mutant.of(
+                            "replica-misses-advance",
+                            "A key is purged although one replica would vouch for old files of another.")
+                    .in(
+                            "replication/quarantine/IncarnationAdvance.java",
+                            " && Collections.disjoint(silent, holders)",
+                            "")
+                    .caughtByTest(
+                            VOUCHING
+                                    + "key_is_not_purged_while_one_of_its_replicas_could_vouch_for_the_old_files_of_another",
+                            "one link must be cut for a whole purge"),
+            Mutant.of(
+                            "majority-of-shrunken-list",
+                            "Members that missed a purge vouch for old files once others have left.")
+                    .in(VOUCHERS, " + (int) departed", "")
+                    .caughtByTest(
+                            VOUCHING
+                                    + "members_that_missed_the_purge_cannot_vouch_in_a_cluster_that_has_shrunk_although_the_node_restarts",
+                            "a member must leave between a purge and a rollback"),
+            Mutant.of(
+                            "doubt-forgotten-at-start",
+                            "A second start takes the present member list for that of the old files.")
+                    .in(
+                            "replication/members/IncarnationMonitor.java",
+                            "(hasMajority || !vouchers.hasOnlyGrown(topology))",
+                            "hasMajority")
+                    .caughtByTest(
+                            MONITOR_TEST
+                                    + "replica_cannot_vouch_for_any_range_after_a_departure_and_the_doubt_is_saved",
+                            "the node must start twice on old files"),
+            Mutant.of(
+                            "last-old-member-vouches",
+                            "A member that missed a purge vouches alone once all others were replaced.")
+                    .in(VOUCHERS, " && departed == 0", "")
+                    .caughtByTest(
+                            MONITOR_TEST + "last_of_the_old_members_cannot_vouch_alone_although_all_have_responded",
+                            "all witnesses must be replaced"),
+            Mutant.of(
+                            "check-waits-for-unrelated-member",
+                            "Replicas that restarted beside a dead member are no witnesses.")
+                    .in("replication/quarantine/Quarantine.java", "statuses.canDoWithoutSilent(others)", "false")
+                    .caughtByTest(
+                            VOUCHING
+                                    + "check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted",
+                            "a member must stay dead during a rollback"),
+            Mutant.of("suspended-read-repairs", "A read repairs replicas however long its machine was suspended.")
+                    .in("replication/ReadRepair.java", "ports.clock().machineMillis() > lastMillis", "false")
+                    .caughtByTest(
+                            "replication.paxos.PaxosReadRepairTest", "simulated monotonic clocks never stand still"),
+            Mutant.of(
+                            "forever-holds-for-own-keys",
+                            "A member that keeps tombstones forever stops only the purges of its own keys.")
+                    .in("replication/quarantine/PurgeStatuses.java", "!statusOrNull.keepsForever()", "true")
+                    .caughtByTest(
+                            DEAD + "member_that_keeps_tombstones_forever_stops_the_purge_of_other_keys_too",
+                            "the settings of the members must differ"),
+            Mutant.of("locks-wait-for-settled-list", "A dead voter keeps all locks in place after a change of voters.")
+                    .in(
+                            "replication/paxos/voters/VoteGate.java",
+                            "now.state().lists().settled() > 0",
+                            "now.state().lists().isSettled()")
+                    .caughtByTest(
+                            DEAD + "locks_are_purged_although_the_voter_list_cannot_settle",
+                            "the voters must change beside a dead member"),
             Mutant.of("live-values-among-tombstones", "The purge of tombstones reads every old value that has a TTL.")
                     .in("storage/disk/IndexFormat.java", "this != FIRST", "this != FIRST && kind != Expired.TOMBSTONES")
                     .caughtByTest(

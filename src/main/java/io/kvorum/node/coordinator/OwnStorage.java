@@ -107,7 +107,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** See {@link Replicas#mint}. */
     Future<Minted> mint(WriteRequest request) {
-        KvorumException refusal = readGate.writeRefusal();
+        KvorumException refusal = readGate.writeRefusal(request.key());
         return refusal == null
                 ? mintUnderCurrentActor(request)
                 : held(request.key(), request.deadlineNanos())

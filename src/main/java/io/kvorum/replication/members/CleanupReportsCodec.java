@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The format of {@link CleanupReports}, on disk and between nodes. A member is {@code id:changedAt:zone}. Members
+ * The format of {@link CleanupReports}, on disk and between nodes. A member is {@code id:joinedAt:zone}. Members
  * mostly share their bound, so the reports are grouped by it, as {@code n;stayed;id:generation,…}:
  * <pre>{"layout":4,"move":0,"members":"a:1:,b:1:,c:7:","cleanedUp":"3;a,b;a:1,b:2|3;a,b,c;c:1",…}</pre>
  */
@@ -35,7 +35,7 @@ public final class CleanupReportsCodec {
         }
         StringJoiner members = new StringJoiner(",");
         new TreeMap<>(all.members())
-                .forEach((id, place) -> members.add(id + ":" + place.changedAt() + ":" + place.zone()));
+                .forEach((id, place) -> members.add(id + ":" + place.joinedAt() + ":" + place.zone()));
         Map<Report, String> bounds = new HashMap<>();
         Map<String, StringJoiner> groups = new TreeMap<>();
         new TreeMap<>(all.reports()).forEach((id, report) -> groups.computeIfAbsent(

@@ -27,8 +27,11 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
     private CleanupReports saved;
     private Future<Void> saving = Future.succeededFuture();
 
-    /** Null until it is needed after a change. */
+    /** Null until it is first needed. */
     private KeyHolders holders;
+
+    /** Whether the reports or the members have changed since {@link #holders} was built. */
+    private boolean isOutdated = true;
 
     /** Begins with the reports on disk. {@code store} replaces them, and completes when the new ones are on disk. */
     public FormerReplicas(
@@ -49,7 +52,7 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
     @Override
     public void changed(Topology after, Ring before, Ring now) {
         reports = reports.asOf(after, configured);
-        holders = null;
+        isOutdated = true;
     }
 
     @Override
@@ -85,7 +88,7 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
     private void update(CleanupReports next) {
         if (!next.equals(reports)) {
             reports = next;
-            holders = null;
+            isOutdated = true;
         }
     }
 
@@ -112,9 +115,11 @@ public final class FormerReplicas implements Subsystem, TopologyListener {
     /** The holders under the current member list. Without reports, as below level 7, these are all members. */
     public KeyHolders holders() {
         CleanupReports known = reports();
-        if (holders == null) {
-            holders = new KeyHolders(
-                    members.membership().topology(), members.membership().ring(), known);
+        if (isOutdated) {
+            Topology topology = members.membership().topology();
+            Ring ring = members.membership().ring();
+            holders = holders == null ? new KeyHolders(topology, ring, known) : holders.after(topology, ring, known);
+            isOutdated = false;
         }
         return holders;
     }

@@ -3,17 +3,21 @@ package io.kvorum.replication.members;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Entropy;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
+import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Detects whether this node's disk was replaced or rolled back, by comparing its incarnation with the incarnation that
@@ -35,9 +39,13 @@ public final class IncarnationMonitor implements TopologyListener {
     /** Members that know of this start. */
     private final Set<String> informed = new TreeSet<>();
 
-    private final Vouchers vouchers = new Vouchers();
+    private final Vouchers vouchers;
 
-    private boolean needsMajority;
+    /** The current ring; null unless purges may have done without members, so that one voucher may not suffice. */
+    private Supplier<Ring> ring;
+
+    /** Whether a member that remembers this node may yet respond to the first calls after the start. */
+    private boolean awaitsFirstResponses;
 
     /** The member list on disk when this node started. */
     private final Topology atStart;
@@ -48,8 +56,8 @@ public final class IncarnationMonitor implements TopologyListener {
     private boolean heardAll;
 
     /**
-     * Whether the files are being checked only because nodes that responded cannot vouch for them, having joined
-     * later or lost their data.
+     * Whether the files are being checked only because the nodes that have responded cannot vouch for them: they have
+     * joined later or lost their data, or the replicas have changed.
      */
     private boolean quarantineIsPrecaution;
 
@@ -109,6 +117,7 @@ public final class IncarnationMonitor implements TopologyListener {
         this.self = self;
         this.topology = topology;
         this.atStart = topology;
+        this.vouchers = new Vouchers(self, topology);
         this.incarnations = incarnations;
         this.configured = configured;
         this.store = store;
@@ -161,17 +170,33 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * Makes this node wait for a majority to vouch for its files, because members may have missed purges; see
-     * {@link Vouchers}. Requires {@link #onQuarantine}.
+     * Makes this node allow for members that have missed purges; see {@link Vouchers}. Requires {@link #onQuarantine}.
+     *
+     * @param currentRing supplies the ring of the current member list
      */
-    public void requireMajority() {
-        needsMajority = true;
+    public void expectSkippedMembers(Supplier<Ring> currentRing) {
+        ring = currentRing;
     }
 
-    /** Notes the digest of another node's member list. This method must be cheap, because it runs for every response. */
-    public void hearList(String node, String digest) {
-        if (needsMajority && awaitsVouchers()) {
-            vouchers.hearList(node, digest);
+    /**
+     * Keeps members that never knew this node from confirming it before the others have had time to respond. A member on
+     * an empty disk would otherwise take records from old files just before they are recognized.
+     */
+    public void awaitFirstResponses(Future<?> timeIsUp) {
+        awaitsFirstResponses = true;
+        timeIsUp.onComplete(ended -> {
+            awaitsFirstResponses = false;
+            decide();
+        });
+    }
+
+    /**
+     * Notes the digest of another node's member list, and the levels that it states. This method must be cheap, because
+     * it runs for every response.
+     */
+    public void hearList(String node, String digest, String levels) {
+        if (ring != null && awaitsVouchers()) {
+            vouchers.hear(node, digest, SpokenLevels.parse(levels).requires() >= Level.INDEPENDENT_RANGES.number());
             decide();
         }
     }
@@ -191,6 +216,8 @@ public final class IncarnationMonitor implements TopologyListener {
             readGate.confirmed();
         } else {
             readGate.unconfirmed();
+            readGate.vouchedFor(
+                    incarnations.isQuarantined() && !quarantineIsPrecaution ? KeyRanges.NONE : vouchers.sharedRanges());
         }
     }
 
@@ -302,16 +329,24 @@ public final class IncarnationMonitor implements TopologyListener {
     }
 
     /**
-     * Confirms the node if enough members have vouched for it. If a majority has responded, but some of them cannot
-     * vouch, the files are checked as a precaution, because the remaining members may be down for long.
+     * Confirms the node if enough members have vouched for it, and otherwise serves the ranges that they cover. The files
+     * are checked as a precaution in two cases. If a majority has responded but cannot vouch, the remaining members may be
+     * down for long. If replicas have changed, the next start would take the new member list for that of the files, so
+     * the doubt must be on disk.
      */
     private void countVouchers() {
-        int needed = Vouchers.needed(topology.members().size());
-        long vouched = vouchers.count(topology);
-        long unable = strangers.stream().filter(topology::isMember).count();
-        if (!needsMajority || vouched >= needed || (heardAll && vouched > 0)) {
+        if (ring == null) {
             vouchedFor();
-        } else if (!confirmed && vouched > 0 && vouched + unable >= needed) {
+            return;
+        }
+        long vouched = vouchers.count(topology, ring.get());
+        if (vouchers.coverAllKeys(topology)) {
+            vouchedFor();
+            return;
+        }
+        long responded = vouched + strangers.stream().filter(topology::isMember).count();
+        boolean hasMajority = responded >= Vouchers.needed(topology.members().size());
+        if (!confirmed && vouched > 0 && (hasMajority || !vouchers.hasOnlyGrown(topology))) {
             if (beginQuarantine()) {
                 quarantineIsPrecaution = true;
                 keep(incarnations);
@@ -319,6 +354,7 @@ public final class IncarnationMonitor implements TopologyListener {
             }
             confirm();
         }
+        updateGate();
     }
 
     private void vouchedFor() {
@@ -342,6 +378,7 @@ public final class IncarnationMonitor implements TopologyListener {
     private Future<Void> rolledBack(Incarnation known) {
         quarantineIsPrecaution = false;
         boolean begins = beginQuarantine();
+        updateGate();
         Future<Void> kept = behind(known);
         if (begins) {
             whenQuarantined.run();
@@ -385,7 +422,7 @@ public final class IncarnationMonitor implements TopologyListener {
         if (awaitsVouchers() && !vouchers.isEmpty()) {
             countVouchers();
         }
-        if (!confirmed) {
+        if (!confirmed && (heardAll || !awaitsFirstResponses)) {
             confirmIfEnough();
         }
     }

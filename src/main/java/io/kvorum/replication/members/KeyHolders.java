@@ -5,6 +5,7 @@ import io.kvorum.cluster.CleanupReports.Report;
 import io.kvorum.cluster.Topology;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
+import io.kvorum.ring.RingMembers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,6 +36,10 @@ public final class KeyHolders {
 
     /** The holders under a member list and its ring, given the reports as of that list. */
     public KeyHolders(Topology topology, Ring ring, CleanupReports reports) {
+        this(topology, ring, reports, List.of());
+    }
+
+    private KeyHolders(Topology topology, Ring ring, CleanupReports reports, List<Former> earlier) {
         this.ring = ring;
         this.reports = reports;
         this.members = Set.copyOf(ring.nodes());
@@ -49,9 +54,21 @@ public final class KeyHolders {
                 unbounded.addAll(ids);
             } else {
                 Placement placement = new Placement(report.n(), ring.placement().vnodes());
-                former.add(new Former(placement.ring(0, topology.ringOf(report.stayed())), ids));
+                RingMembers stayed = topology.ringOf(report.stayed());
+                Ring bound = Stream.concat(earlier.stream(), former.stream())
+                        .map(Former::ring)
+                        .filter(built -> built.placement().equals(placement)
+                                && built.members().equals(stayed))
+                        .findFirst()
+                        .orElseGet(() -> placement.ring(0, stayed));
+                former.add(new Former(bound, ids));
             }
         });
+    }
+
+    /** The holders after a change. They reuse this instance's rings, which take long to build on an event loop. */
+    KeyHolders after(Topology topology, Ring now, CleanupReports later) {
+        return new KeyHolders(topology, now, later, former);
     }
 
     /**

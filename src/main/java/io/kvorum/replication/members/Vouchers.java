@@ -1,27 +1,52 @@
 package io.kvorum.replication.members;
 
+import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The nodes that knew this node before its start, and found nothing wrong with its files. A member that was down during
- * a purge would say the same of files from before that purge. So the vouchers must form a majority with this node, and
- * a purge does without fewer members than that ({@link KeyHolders#canDoWithout}).
+ * a purge would say the same of files from before that purge, so one voucher proves only this much:
+ *
+ * <ul>
+ *   <li>No purge does without a member below level 7. Its word covers all keys.
+ *   <li>No purge of a key does without the key's replicas. A voucher's word covers the keys that both nodes have
+ *       replicated ever since the files were written.
+ *   <li>No purge does without half of the members ({@link KeyHolders#canDoWithout}). The word of that many covers all
+ *       keys.
+ * </ul>
  */
 final class Vouchers {
+    private final String self;
+
+    /** The member list in the files. */
+    private final Topology atStart;
+
     private final Set<String> vouchers = new HashSet<>();
+    private final Set<String> neverSkipped = new HashSet<>();
 
     /** The digest of each node's member list, as last heard. */
     private final Map<String, String> lists = new HashMap<>();
 
     /**
-     * The nodes whose member list this node has caught up with. The list in old files may be much shorter than the
-     * cluster's, so only these nodes count.
+     * The members that vouch, and whose member list this node has caught up with. The list in old files may be much
+     * shorter than the cluster's, so only these members count.
      */
-    private final Set<String> caughtUpWith = new HashSet<>();
+    private final Set<String> counted = new HashSet<>();
+
+    private KeyRanges shared = KeyRanges.NONE;
+
+    Vouchers(String self, Topology atStart) {
+        this.self = self;
+        this.atStart = atStart;
+    }
 
     /** The number of other members that form a majority with this node. */
     static int needed(int members) {
@@ -40,19 +65,67 @@ final class Vouchers {
         return vouchers.isEmpty();
     }
 
-    void hearList(String node, String digest) {
+    /** Notes a node's member list, and whether its level lets purges do without it. */
+    void hear(String node, String digest, boolean mayBeSkipped) {
         lists.put(node, digest);
+        if (!mayBeSkipped) {
+            neverSkipped.add(node);
+        }
     }
 
-    /** The number of members whose word counts, given this node's current member list. */
-    long count(Topology topology) {
-        lists.forEach((node, digest) -> {
-            if (topology.digest().equals(digest)) {
-                caughtUpWith.add(node);
+    /** Returns the number of members whose word counts, given this node's current member list and its ring. */
+    long count(Topology topology, Ring ring) {
+        for (String node : vouchers) {
+            if (topology.isMember(node)
+                    && topology.digest().equals(lists.get(node))
+                    && counted.add(node)
+                    && atStart.isMember(node)
+                    && hasOnlyGrown(topology)) {
+                shared = shared.plus(ring.rangesOf(self).within(ring.rangesOf(node)));
             }
-        });
-        return vouchers.stream()
-                .filter(node -> topology.isMember(node) && caughtUpWith.contains(node))
+        }
+        return counted.stream().filter(topology::isMember).count();
+    }
+
+    /** The keys that a fellow replica has vouched for, as of the last {@link #count}. */
+    KeyRanges sharedRanges() {
+        return shared;
+    }
+
+    /** Whether the files are from after every purge, as of the last {@link #count}. */
+    boolean coverAllKeys(Topology topology) {
+        long vouched = counted.stream().filter(topology::isMember).count();
+        long departed = departedSinceStart(topology);
+        // A purge may have run while all of the departed nodes were members.
+        int mostMembers = topology.members().size() + (int) departed;
+        boolean hasHeardAll = topology.memberIds().stream().allMatch(id -> id.equals(self) || lists.containsKey(id));
+        return neverSkipped.stream().anyMatch(vouchers::contains)
+                || shared.equals(KeyRanges.ALL)
+                || vouched >= needed(mostMembers)
+                || (vouched > 0 && hasHeardAll && departed == 0);
+    }
+
+    /**
+     * Whether the only changes since the files were written are joins without a move. Joins only take keys away, so a
+     * present replica of a key has then been one throughout.
+     */
+    boolean hasOnlyGrown(Topology topology) {
+        return Objects.equals(topology.layout().last(), atStart.layout().last()) && departedSinceStart(topology) == 0;
+    }
+
+    /** The number of nodes that have left since the files were written, including members that have come back. */
+    private long departedSinceStart(Topology topology) {
+        Map<String, MemberEntry> before =
+                atStart.entries().stream().collect(Collectors.toMap(MemberEntry::id, entry -> entry));
+        return topology.entries().stream()
+                .filter(now -> hasLeftSince(before.get(now.id()), now))
                 .count();
+    }
+
+    private static boolean hasLeftSince(MemberEntry beforeOrNull, MemberEntry now) {
+        if (beforeOrNull == null || !beforeOrNull.isMember()) {
+            return !now.isMember() && (beforeOrNull == null || beforeOrNull.changedAt() != now.changedAt());
+        }
+        return !now.isMember() || beforeOrNull.joinedAt() != now.joinedAt();
     }
 }

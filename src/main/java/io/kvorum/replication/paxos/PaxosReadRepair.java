@@ -13,9 +13,10 @@ final class PaxosReadRepair {
     private final ReadTally tally;
     private boolean ended;
 
-    PaxosReadRepair(String key, List<String> replicas, ProposerContext context) {
+    PaxosReadRepair(String key, List<String> replicas, long deadlineNanos, ProposerContext context) {
         this.ports = context.ports();
-        this.repair = new ReadRepair(context.settings(), ports);
+        this.repair = new ReadRepair(context.settings(), ports)
+                .ofRead(deadlineNanos, ports.clock().machineMillis());
         this.tally = new ReadTally(key, replicas, 1, context.settings().policy());
     }
 

@@ -31,6 +31,7 @@ final class Proposer {
     private final Change change;
     private final ToIntFunction<QuorumSpec> w;
     private final ProposerContext context;
+    private final long deadlineNanos;
     private final AcceptorCalls acceptors;
 
     /**
@@ -56,6 +57,7 @@ final class Proposer {
         ToIntFunction<QuorumSpec> asked = Layout.required(w, QuorumSpec::w);
         this.w = spec -> Math.max(asked.applyAsInt(spec), spec.majority());
         this.context = context;
+        this.deadlineNanos = deadlineNanos;
         this.acceptors = new AcceptorCalls(key, change, this.w, deadlineNanos, context);
     }
 
@@ -64,7 +66,7 @@ final class Proposer {
         return acceptors.start(HybridTimestamp.ZERO, () -> {
             if (repairs) {
                 acceptors.observeVotes(
-                        new PaxosReadRepair(key, acceptors.electorate().nodes(), context)::heard);
+                        new PaxosReadRepair(key, acceptors.electorate().nodes(), deadlineNanos, context)::heard);
             }
             read(votes -> learn(votes.merged(), votes, isChosen(votes)));
         });

@@ -75,9 +75,13 @@ final class CleanupCheck implements TopologyListener {
         this.quietFromNanos = ports.clock().nanoTime();
     }
 
-    /** Accepts the ranges of the current layouts, and begins the check anew. Does nothing if tombstones stay forever. */
+    /**
+     * Accepts the ranges of the current layouts, and begins the check anew. A node that keeps tombstones forever does not
+     * report, but must stay true to an earlier report.
+     */
     void start() {
-        if (settings.retention().isLimited()) {
+        if (settings.retention().isLimited()
+                || !host.formerReplicas().reports().reports().isEmpty()) {
             stop();
             Layout layout = members.membership().layout();
             accept(accepted.plus(rangesIn(layout)).plus(layout.isMoving() ? rangesIn(layout.next()) : KeyRanges.NONE));
@@ -127,7 +131,8 @@ final class CleanupCheck implements TopologyListener {
         KeyRanges own = rangesIn(layout);
         isDirty |= !own.equals(accepted) || !refusesCopies();
         accept(own);
-        if (!host.formerReplicas().isEnabled()
+        if (!settings.retention().isLimited()
+                || !host.formerReplicas().isEnabled()
                 || host.formerReplicas().hasCleanedUp()
                 || !members.incarnationMonitor().isConfirmed()) {
             later(Cleanup.FIRST_MILLIS);

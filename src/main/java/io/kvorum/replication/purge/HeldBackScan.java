@@ -5,6 +5,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.KeyHolders;
+import io.kvorum.replication.quarantine.PurgeStatuses;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.storage.table.Expired;
 import io.vertx.core.Future;
@@ -25,14 +26,17 @@ final class HeldBackScan {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
+    private final PurgeStatuses statuses;
+    private boolean stopped;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
     private volatile long bytes;
 
-    HeldBackScan(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host) {
+    HeldBackScan(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host, PurgeStatuses statuses) {
         this.settings = settings;
         this.ports = ports;
         this.host = host;
+        this.statuses = statuses;
     }
 
     void start() {
@@ -42,6 +46,7 @@ final class HeldBackScan {
     }
 
     void stop() {
+        stopped = true;
         next.cancel();
         if (walk != null) {
             walk.stop();
@@ -61,11 +66,20 @@ final class HeldBackScan {
             start();
             return;
         }
+        // The check of a member's files may be waiting for the members that are down.
+        statuses.isAnyQuarantined().onSuccess(arePaused -> {
+            if (!stopped) {
+                scan(down, arePaused);
+            }
+        });
+    }
+
+    private void scan(Set<String> down, boolean arePaused) {
         long due = ports.clock().wallMillis() - settings.retention().shortened().keepMillis();
         walk = new PacedWalk(
                 ports,
                 host.storage().expired(Expired.TOMBSTONES, due),
-                new Visit(host.formerReplicas().holders(), down));
+                new Visit(host.formerReplicas().holders(), down, arePaused));
         walk.start();
     }
 
@@ -76,10 +90,10 @@ final class HeldBackScan {
         private final long beganNanos = ports.clock().nanoTime();
         private long found;
 
-        Visit(KeyHolders holders, Set<String> down) {
+        Visit(KeyHolders holders, Set<String> down, boolean arePaused) {
             this.holders = holders;
             this.down = down;
-            this.areAllHeldBack = !holders.canDoWithout(down);
+            this.areAllHeldBack = arePaused || !holders.canDoWithout(down);
         }
 
         @Override

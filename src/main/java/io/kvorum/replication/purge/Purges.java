@@ -74,7 +74,7 @@ public final class Purges implements Subsystem {
         RecordWalk confirmed = (wanted, cursor) -> oldFiles.ifConfirmed(() -> storage.walk(wanted, cursor));
         cleanup = new Cleanup(settings, ports, confirmed, this::giveAway, membership::layout);
         cleanupCheck = new CleanupCheck(settings, ports, host, hintedHandoff, oldFiles.advance());
-        heldBack = new HeldBackScan(settings, ports, host);
+        heldBack = new HeldBackScan(settings, ports, host, oldFiles.statuses());
         tombstones = new TombstonePurge(
                 settings,
                 ports,
@@ -145,6 +145,9 @@ public final class Purges implements Subsystem {
     public Future<List<Boolean>> purge(PurgeRequest request) {
         return oldFiles.advance()
                 .ifWitnessed(
+                        request.tombstones().stream()
+                                .map(PurgeRequest.Tombstone::key)
+                                .toList(),
                         () -> host.transfer().allowsPurge() ? host.storage().purge(request) : Future.succeededFuture())
                 .map(answers -> answers == null || request.remove() ? answers : unlessHinted(request, answers));
     }

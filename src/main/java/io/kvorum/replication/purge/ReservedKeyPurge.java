@@ -54,12 +54,12 @@ final class ReservedKeyPurge {
     }
 
     /**
-     * Whether a purge of these keys is safe now. It is not while the voters change, or a transfer may still bring this
+     * Whether a purge of these keys is safe now. It is not while their voters change, or a transfer may still bring this
      * node an old value of one of the keys.
      */
     private boolean mayPurge(List<String> keys) {
         return mayRemove()
-                && host.paxos().gate().isAtRest()
+                && host.paxos().gate().isAtRest(keys)
                 && host.transfer().isAtRest(source -> !membership.topology().isMember(source) || mayHold(source, keys));
     }
 
@@ -72,7 +72,7 @@ final class ReservedKeyPurge {
     Future<List<Boolean>> answer(ReservedPurgeRequest request) {
         return mayPurge(request.keys())
                 ? oldFiles.advance()
-                        .ifWitnessed(() -> host.storage().purge(request))
+                        .ifWitnessed(request.keys(), () -> host.storage().purge(request))
                         .map(answers -> mayPurge(request.keys()) ? answers : null)
                 : Future.succeededFuture();
     }
@@ -135,7 +135,11 @@ final class ReservedKeyPurge {
 
         @Override
         public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
-            return permit.whenGranted(records, part, (free, holders) -> purge(free, holders, part));
+            List<Replicas.Held> atRest = records.stream()
+                    .filter(held ->
+                            host.paxos().gate().isAtRest(List.of(held.record().key())))
+                    .toList();
+            return permit.whenGranted(atRest, part, (free, holders) -> purge(free, holders, part));
         }
 
         private Future<?> purge(List<Replicas.Held> records, KeyHolders holders, PacedWalk.Part part) {

@@ -1,14 +1,20 @@
 package io.kvorum.replication.quarantine;
 
 import io.kvorum.cluster.Incarnation;
+import io.kvorum.cluster.Member;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.IncarnationMonitor;
+import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.members.Members;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -42,13 +48,27 @@ public final class IncarnationAdvance {
 
     private long coveredNanos;
 
-    /** The latest incarnation that enough members have saved; null before the first. */
-    private Incarnation witnessed;
+    /** The latest incarnation that each member has saved, by the member's id. */
+    private final Map<String, Saved> savedBy = new HashMap<>();
 
-    /** The value of {@code coveredNanos} for that incarnation. */
-    private long witnessedNanos;
+    private Announcement announcement = new Announcement(Future.succeededFuture(false), Map.of());
 
-    private Future<Boolean> announcement = Future.succeededFuture(false);
+    /** An incarnation, and the value of {@code coveredNanos} for it. */
+    private record Saved(Incarnation incarnation, long coveredNanos) {}
+
+    /**
+     * One round of calls to the members.
+     *
+     * @param enough yields true as soon as enough members have responded, so that a frozen member delays no purge
+     */
+    private record Announcement(Future<Boolean> enough, Map<String, Future<?>> calls) {
+        /** Completes when enough members have responded or never will, and the calls to the given ones have ended. */
+        Future<?> including(Set<String> nodes) {
+            List<Future<?>> awaited = new ArrayList<>(List.of(enough));
+            nodes.stream().filter(calls::containsKey).map(calls::get).forEach(awaited::add);
+            return Future.join(awaited).otherwiseEmpty();
+        }
+    }
 
     IncarnationAdvance(String self, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
         this.self = self;
@@ -58,7 +78,6 @@ public final class IncarnationAdvance {
         this.statuses = statuses;
         // The start was itself a new incarnation.
         this.coveredNanos = ports.clock().nanoTime();
-        this.witnessedNanos = ports.nanosIn(-LAG_MILLIS);
     }
 
     void start() {
@@ -82,63 +101,78 @@ public final class IncarnationAdvance {
     }
 
     /**
-     * Runs a step of a purge once enough members have saved a recent incarnation of this node, and yields null if they
-     * have not. Enough means that the rest are too few to vouch for old files.
+     * Runs a step of the purge of these keys once enough members have saved a recent incarnation of this node, and yields
+     * null if they have not. Enough means that the rest could not vouch for the keys in old files: they are few, and
+     * hold none of the keys.
      */
-    public <T> Future<T> ifWitnessed(Supplier<Future<T>> purge) {
-        if (!isWitnessed() && announcement.isComplete()) {
-            announcement = announce();
+    public <T> Future<T> ifWitnessed(List<String> keys, Supplier<Future<T>> purge) {
+        KeyHolders all = host.formerReplicas().holders();
+        Set<String> holders = new TreeSet<>();
+        keys.forEach(key -> holders.addAll(all.of(key)));
+        Future<?> announced = Future.succeededFuture();
+        if (!isWitnessed(holders)) {
+            if (announcement.including(holders).isComplete()) {
+                announcement = announce();
+            }
+            announced = announcement.including(holders);
         }
-        Future<?> announced = isWitnessed() ? Future.succeededFuture() : announcement;
         // Nodes of 0.5.0 announce nothing, and rely on each purge to have their incarnations saved.
         return announced
                 .compose(done -> members.incarnationMonitor().flush())
-                .compose(saved -> isWitnessed() ? purge.get() : Future.succeededFuture());
+                .compose(saved -> isWitnessed(holders) ? purge.get() : Future.succeededFuture());
     }
 
     /** Advances the incarnation, and yields whether enough members would now recognize all earlier files. */
     public Future<Boolean> advanceNow() {
         return members.incarnationMonitor()
                 .advance()
-                .compose(advanced -> advanced ? announce() : Future.succeededFuture(false));
+                .compose(advanced -> advanced ? announce().enough() : Future.succeededFuture(false));
     }
 
-    /**
-     * Calls the members, which save the incarnation of a caller before they report their status. Yields true as soon as
-     * enough of them have, so that a frozen member delays no purge.
-     */
-    private Future<Boolean> announce() {
-        Incarnation own = members.incarnationMonitor().incarnations().own();
-        long nanos = coveredNanos;
-        Set<String> silent = new TreeSet<>(members.membership().topology().memberIds());
-        silent.remove(self);
+    /** Calls the members, which save the incarnation of a caller before they report their status. */
+    private Announcement announce() {
+        Saved own = new Saved(members.incarnationMonitor().incarnations().own(), coveredNanos);
+        Set<String> silent = otherMembers();
         Promise<Boolean> enough = Promise.promise();
-        List<Future<PurgeStatus>> calls = statuses.reachable().stream()
-                .map(member -> statuses.of(member).andThen(status -> {
-                    if (status.succeeded()
-                            && silent.remove(member.id())
-                            && !enough.future().isComplete()
-                            && host.formerReplicas().holders().canDoWithout(silent)) {
-                        witnessed = own;
-                        witnessedNanos = nanos;
+        Map<String, Future<?>> calls = new HashMap<>();
+        for (Member member : statuses.reachable()) {
+            calls.put(member.id(), statuses.of(member).andThen(status -> {
+                if (status.succeeded()) {
+                    savedBy.put(member.id(), own);
+                    silent.remove(member.id());
+                    if (!enough.future().isComplete() && canDoWithout(silent)) {
                         enough.complete(true);
                     }
-                }))
-                .toList();
-        Future.join(calls).onComplete(ended -> enough.tryComplete(false));
-        return enough.future();
+                }
+            }));
+        }
+        Future.join(List.copyOf(calls.values())).onComplete(ended -> enough.tryComplete(false));
+        return new Announcement(enough.future(), calls);
     }
 
-    private boolean isWitnessed() {
+    private Set<String> otherMembers() {
+        Set<String> others = new TreeSet<>(members.membership().topology().memberIds());
+        others.remove(self);
+        return others;
+    }
+
+    private boolean canDoWithout(Set<String> silent) {
+        return host.formerReplicas().holders().canDoWithout(silent);
+    }
+
+    private boolean isWitnessed(Set<String> holders) {
         noteWitnesses();
-        return !isEnabled() || witnessedNanos - ports.nanosIn(-LAG_MILLIS) > 0;
+        long oldestNanos = ports.nanosIn(-LAG_MILLIS);
+        Set<String> silent = otherMembers();
+        savedBy.keySet().retainAll(silent);
+        silent.removeIf(id -> savedBy.containsKey(id) && savedBy.get(id).coveredNanos() - oldestNanos > 0);
+        return !isEnabled() || (canDoWithout(silent) && Collections.disjoint(silent, holders));
     }
 
     /** An incarnation covers more time for as long as the log does not grow. */
     private void noteWitnesses() {
-        if (members.incarnationMonitor().incarnations().own().equals(witnessed)) {
-            witnessedNanos = coveredNanos;
-        }
+        Saved own = new Saved(members.incarnationMonitor().incarnations().own(), coveredNanos);
+        savedBy.replaceAll((id, saved) -> saved.incarnation().equals(own.incarnation()) ? own : saved);
     }
 
     private Future<?> advance() {

@@ -8,7 +8,9 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -26,6 +28,8 @@ final class PurgeEvidence {
     private final List<Sibling> theirValues = new ArrayList<>();
     private final Set<String> awaited = new TreeSet<>();
     private final Set<String> unsure = new TreeSet<>();
+    private final Map<String, PurgeHorizon> unverified = new TreeMap<>();
+    private boolean trustsEachHorizon;
     private Versioned merged;
     private int witnesses;
 
@@ -69,6 +73,24 @@ final class PurgeEvidence {
         held(theirsOrNull);
     }
 
+    /**
+     * Adds the response of a replica that has not heard all members since its start, so that its own files may be old. It
+     * is a witness for the values that its horizon reaches, because its files are younger than those.
+     */
+    void unverified(String node, PurgeHorizon horizon, Record theirsOrNull) {
+        unverified.put(node, horizon);
+        horizons.add(horizon);
+        held(theirsOrNull);
+    }
+
+    /**
+     * Lets the replicas that serve the key rule out a purge without the others. Each of them has taken part in every
+     * purge of the key, or has inherited the horizon of a replica that has.
+     */
+    void trustEachHorizon() {
+        trustsEachHorizon = true;
+    }
+
     /** Adds a replica that has lost data, and cannot tell what it held. Its purge horizon is still valid. */
     void abstained(PurgeHorizon horizon) {
         horizons.add(horizon);
@@ -99,7 +121,9 @@ final class PurgeEvidence {
     }
 
     Set<String> awaited() {
-        return awaited;
+        Set<String> all = new TreeSet<>(awaited);
+        all.addAll(unverified.keySet());
+        return all;
     }
 
     /** This node's record, merged with all responses. */
@@ -112,14 +136,21 @@ final class PurgeEvidence {
         if (theirValues.stream().anyMatch(theirs -> theirs.timestamp().compareTo(value.timestamp()) <= 0)) {
             return Verdict.KEEP;
         }
+        boolean isCovered = horizons.stream().anyMatch(horizon -> horizon.covers(value, ownHorizon));
+        if (!isCovered && (awaited.isEmpty() || (trustsEachHorizon && witnesses + unverified.size() > 0))) {
+            return Verdict.KEEP;
+        }
         if (!awaited.isEmpty()) {
             return Verdict.WAIT;
         }
-        if (horizons.stream().noneMatch(horizon -> horizon.covers(value, ownHorizon))) {
-            return Verdict.KEEP;
-        }
-        if (witnesses >= witnessesNeeded) {
+        long younger = unverified.values().stream()
+                .filter(horizon -> horizon.covers(value, ownHorizon))
+                .count();
+        if (witnesses + younger >= witnessesNeeded) {
             return Verdict.SET_ASIDE;
+        }
+        if (younger < unverified.size()) {
+            return Verdict.WAIT;
         }
         return unsure.isEmpty() ? Verdict.KEEP_IN_DOUBT : Verdict.WAIT_FOR_OPERATOR;
     }

@@ -84,7 +84,8 @@ public final class PurgeStatuses {
                                     horizon,
                                     state,
                                     host.transfer().awaited(),
-                                    host.formerReplicas().reports());
+                                    host.formerReplicas().reports(),
+                                    !settings.retention().isLimited());
                 });
     }
 
@@ -137,29 +138,39 @@ public final class PurgeStatuses {
     }
 
     /**
-     * Yields the members, including this node, that keep all purges from starting: those that may be running on old files
-     * or did not report a status. Purges can do without a few silent members. Nodes that have restarted cannot have heard
+     * Yields the members, including this node, that keep all purges from starting: those that may be running on old files,
+     * keep tombstones forever, or did not report a status. Purges can do without a few silent members. Nodes that have restarted cannot have heard
      * those, and then count as verified because a majority has vouched for them. If the result is empty, this node also
      * inherits the cluster's age from the other members. Never fails.
      */
     public Future<List<String>> verifyAndInheritAge() {
         return ofOthers().map(others -> {
-            List<String> members = host.members().membership().topology().memberIds();
-            List<String> silent = members.stream()
-                    .filter(id -> !id.equals(settings.self()) && !others.containsKey(id))
-                    .toList();
-            boolean doesWithout =
-                    !silent.isEmpty() && host.formerReplicas().holders().canDoWithout(silent);
-            List<String> unverified = members.stream()
-                    .filter(id -> !(doesWithout && silent.contains(id)))
-                    .filter(id ->
-                            !isVerified(id.equals(settings.self()) ? ownState() : stateOf(others.get(id)), doesWithout))
+            boolean doesWithout = canDoWithoutSilent(others);
+            List<String> unverified = host.members().membership().topology().memberIds().stream()
+                    .filter(id -> id.equals(settings.self())
+                            ? !isVerified(ownState(), doesWithout)
+                            : !allowsPurges(others.get(id), doesWithout))
                     .toList();
             if (unverified.isEmpty()) {
                 inheritAge(others.values());
             }
             return unverified;
         });
+    }
+
+    /** Whether some members have reported no status, but so few that purges can do without them. */
+    boolean canDoWithoutSilent(Map<String, PurgeStatus> others) {
+        List<String> silent = host.members().membership().topology().memberIds().stream()
+                .filter(id -> !id.equals(settings.self()) && !others.containsKey(id))
+                .toList();
+        return !silent.isEmpty() && host.formerReplicas().holders().canDoWithout(silent);
+    }
+
+    /** Yields whether this node or another member is checking its files, which pauses all purges. Never fails. */
+    public Future<Boolean> isAnyQuarantined() {
+        return ofOthers()
+                .map(others -> ownState() == State.QUARANTINED
+                        || others.values().stream().anyMatch(status -> status.state() == State.QUARANTINED));
     }
 
     /**
@@ -174,8 +185,10 @@ public final class PurgeStatuses {
                 .ifPresent(since -> host.storage().inherit(new PurgeHorizon(since, 0, 0)));
     }
 
-    private static State stateOf(PurgeStatus statusOrNull) {
-        return statusOrNull == null ? null : statusOrNull.state();
+    private static boolean allowsPurges(PurgeStatus statusOrNull, boolean doesWithoutSome) {
+        return statusOrNull == null
+                ? doesWithoutSome
+                : !statusOrNull.keepsForever() && isVerified(statusOrNull.state(), doesWithoutSome);
     }
 
     private static boolean isVerified(State stateOrNull, boolean doesWithoutSome) {

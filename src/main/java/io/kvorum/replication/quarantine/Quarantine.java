@@ -42,6 +42,7 @@ final class Quarantine implements PacedWalk.Visitor {
     private final Members members;
     private final PurgeStatuses statuses;
     private Scheduler.Cancellable retry = () -> {};
+    private Scheduler.Cancellable firstResponses = () -> {};
     private PacedWalk walk;
     private boolean stopped;
 
@@ -75,8 +76,11 @@ final class Quarantine implements PacedWalk.Visitor {
             members.incarnationMonitor().onQuarantine(this::begin);
             // Not the level in use, because old files may date from before the cluster reached it.
             if (members.levels().levels().own().speaks() >= Level.INDEPENDENT_RANGES.number()) {
-                members.incarnationMonitor().requireMajority();
+                members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);
             }
+            members.incarnationMonitor()
+                    .awaitFirstResponses(Future.future(timeIsUp -> firstResponses =
+                            ports.scheduler().after(settings.peerTimeoutMillis(), timeIsUp::complete)));
         }
         if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
             members.readGate().guardSiblings();
@@ -88,6 +92,7 @@ final class Quarantine implements PacedWalk.Visitor {
 
     void stop() {
         stopped = true;
+        firstResponses.cancel();
         endWalk();
     }
 
@@ -207,16 +212,22 @@ final class Quarantine implements PacedWalk.Visitor {
         private final Layout by;
         private final PurgeHorizon ownHorizon;
         private final Witnesses witnesses;
+
+        /** Whether members are silent, but so few that purges go on. The check then waits only where it must. */
+        private final boolean doesWithoutSome;
+
         private final PacedWalk.Part part;
         private final List<Record> setAside = new ArrayList<>();
         private final List<Record> replacements = new ArrayList<>();
         private int inDoubt;
         private boolean waits;
+        private boolean needsOperator;
 
         Check(Layout by, PurgeHorizon ownHorizon, Map<String, PurgeStatus> others, PacedWalk.Part part) {
             this.by = by;
             this.ownHorizon = ownHorizon;
             this.witnesses = new Witnesses(settings.self(), by.ring().nodes(), others);
+            this.doesWithoutSome = statuses.canDoWithoutSilent(others);
             this.part = part;
         }
 
@@ -224,6 +235,11 @@ final class Quarantine implements PacedWalk.Visitor {
             return PacedWalk.each(records, this::check).compose(checked -> {
                 if (members.membership().ring() != by.ring()) {
                     return Future.failedFuture("The replicas have changed");
+                }
+                if (awaitsOperator && !needsOperator) {
+                    // The doubt has cleared, so whatever the check waits for next is news.
+                    awaitsOperator = false;
+                    lastAwaited = Set.of();
                 }
                 return waits || isDone() ? Future.succeededFuture() : apply();
             });
@@ -257,6 +273,9 @@ final class Quarantine implements PacedWalk.Visitor {
                     .toList();
             PurgeEvidence evidence =
                     new PurgeEvidence(record.versioned(), ownHorizon, settings.policy(), by.spec(), others.size());
+            if (doesWithoutSome) {
+                evidence.trustEachHorizon();
+            }
             return Future.join(others.stream()
                             .map(node -> ask(node, own, evidence).onFailure(failure -> evidence.await(node)))
                             .toList())
@@ -293,6 +312,8 @@ final class Quarantine implements PacedWalk.Visitor {
                         part.answered(theirs == null || theirs.equals(own.record()) ? 0 : theirs.line().length);
                         if (witnesses.of(node) == Role.WITNESS) {
                             evidence.witnessed(status.horizon(), theirs);
+                        } else if (doesWithoutSome) {
+                            evidence.unverified(node, status.horizon(), theirs);
                         } else {
                             evidence.held(theirs);
                             evidence.await(node);
@@ -355,6 +376,7 @@ final class Quarantine implements PacedWalk.Visitor {
         private void awaitOperator(Set<String> unsure) {
             unsure.forEach(part::failed);
             waits = true;
+            needsOperator = true;
             if (!awaitsOperator) {
                 awaitsOperator = true;
                 ports.listener().cannotCheckOldFiles(unsure);

@@ -12,8 +12,8 @@
  * <p>The invariants:
  *
  * <ol>
- *   <li>A node agrees to a purge only if the members that would not recognize its files from before the delete are too few to vouch
- *       for them ({@code IncarnationAdvance}).
+ *   <li>A node agrees to a purge only if the members that would not recognize its files from before the delete hold none of the keys, and
+ *       are too few to vouch for them ({@code IncarnationAdvance}).
  *   <li>A node on old files gives out no record before {@code Quarantine} has checked them.
  *   <li>The check sets a value aside only if so many replicas lack it that it was either deleted or never acknowledged by a majority
  *       ({@code PurgeEvidence}). Replicas that have lost data do not count ({@code Witnesses}).

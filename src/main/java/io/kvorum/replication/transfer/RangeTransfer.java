@@ -161,7 +161,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         return run == null || run.isReceived() ? Set.of() : run.awaited();
     }
 
-    /** Whether this node holds its ranges, and no page can still be in transit to it from a source that matters. */
+    /** Whether no page can still be in transit to this node from a source that matters. */
     public boolean isAtRest(Predicate<String> matters) {
         return readGate.isConfirmed() && (run == null || run.isOver(matters)) && !restartWouldAskDeparted();
     }

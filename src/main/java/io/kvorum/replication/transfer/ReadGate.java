@@ -21,6 +21,10 @@ public final class ReadGate {
     private volatile boolean trustsLeavers;
     private volatile boolean guardsSiblings;
     private volatile KeyRanges accepted = KeyRanges.ALL;
+
+    /** The keys that this node serves although it is not confirmed. */
+    private volatile KeyRanges vouched = KeyRanges.NONE;
+
     private long generation;
 
     /**
@@ -99,8 +103,8 @@ public final class ReadGate {
      * Why this node must not write a key that has values; null if it may. The written record would carry those values
      * to other nodes unchecked.
      */
-    public KvorumException writeRefusal() {
-        return guardsSiblings && !state.confirmed
+    public KvorumException writeRefusal(String key) {
+        return guardsSiblings && !state.confirmed && !vouched.contains(key)
                 ? new KvorumException(
                         FailureCode.NOT_READY,
                         "Node " + self + " may have started with outdated data, and has yet to check for keys that"
@@ -132,13 +136,20 @@ public final class ReadGate {
         state = new State(state.among, state.held, state.settled, state.passedOver.with(epochs), state.confirmed);
     }
 
-    /** Blocks all reads until {@link #confirmed} is called. */
+    /** Blocks reads until {@link #confirmed} is called, except of the ranges given to {@link #vouchedFor}. */
     public void unconfirmed() {
         state = new State(state.among, state.held, state.settled, state.passedOver, false);
     }
 
+    /** Sets the ranges that this node serves while it is not confirmed, because other replicas have vouched for them. */
+    public void vouchedFor(KeyRanges ranges) {
+        generation += ranges.equals(vouched) ? 0 : 1;
+        vouched = ranges;
+    }
+
     /** Notes that it has been determined whether this node still holds what it once acknowledged. */
     public void confirmed() {
+        generation += state.confirmed || vouched.isEmpty() ? 0 : 1;
         state = new State(state.among, state.held, state.settled, state.passedOver, true);
     }
 
@@ -165,7 +176,7 @@ public final class ReadGate {
     /** Why this node's record of the key must not count toward a quorum read; null if it may. */
     public KvorumException refusal(String key) {
         State now = state;
-        if (!now.confirmed) {
+        if (!now.confirmed && !vouched.contains(key)) {
             return unconfirmedRefusal();
         }
         if (now.held == null || now.held.contains(key)) {
@@ -181,17 +192,20 @@ public final class ReadGate {
      */
     public Held held() {
         State now = state;
-        if (!now.confirmed) {
+        if (now.confirmed) {
+            return new Held(now.among, now.held, generation);
+        }
+        if (vouched.isEmpty()) {
             throw unconfirmedRefusal();
         }
-        return new Held(now.among, now.held, generation);
+        return new Held(RingMembers.NONE, now.held == null ? vouched : vouched.within(now.held), generation);
     }
 
     private KvorumException unconfirmedRefusal() {
         return new KvorumException(
                 FailureCode.NOT_READY,
                 "Node " + self
-                        + " has just started and cannot serve reads until another member verifies its data."
-                        + " Make sure that at least one other member is running");
+                        + " has just started and cannot serve reads until other members verify its data."
+                        + " Make sure that the other replicas of its keys, or most of the members, are running");
     }
 }

@@ -135,9 +135,9 @@ final class TransferRun {
         return received;
     }
 
-    /** Whether the ranges have been received, and no source that matters is still being asked. */
+    /** Whether no source that matters is still being asked. The run may be waiting for other sources. */
     boolean isOver(Predicate<String> matters) {
-        return received && pulls.keySet().stream().noneMatch(matters);
+        return (received || instead == null) && pulls.keySet().stream().noneMatch(matters);
     }
 
     /** Whether a source that is no longer a member is still being asked. */

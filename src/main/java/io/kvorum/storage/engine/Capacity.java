@@ -93,8 +93,8 @@ public final class Capacity {
     }
 
     /**
-     * Runs a write. If the write fails for lack of capacity while down members prevent a purge, the failure names those
-     * members.
+     * Runs a write. If the write fails for lack of capacity while members are down, the failure names them. The
+     * storage does not know which of its tombstones they hold back.
      */
     <T> T explainingRefusal(Supplier<T> append) {
         try {
@@ -106,9 +106,9 @@ public final class Capacity {
             }
             throw new KvorumException(
                     e.code(),
-                    e.getMessage() + ". The space used by " + tombstones()
+                    e.getMessage() + ". This node holds " + tombstones()
                             + (tombstones() == 1 ? " deleted key" : " deleted keys")
-                            + " cannot be reclaimed until you start or remove the "
+                            + ". Some of that space might not be reclaimed until you start or remove the "
                             + (downMembers.size() == 1 ? "node that is down: " : "nodes that are down: ")
                             + String.join(", ", downMembers),
                     e.facts());

@@ -1,13 +1,17 @@
 package io.kvorum.replication.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.ring.Placement;
+import io.kvorum.ring.Ring;
 import io.kvorum.testing.SeededEntropy;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class IncarnationMonitorTest {
     private static final String OTHER = "1-4-00000000000000aa";
+    private static final Placement PLACEMENT = new Placement(3, 8);
 
     private final SeededEntropy entropy = new SeededEntropy(1);
     private final Incarnations earlier = Incarnations.of(Incarnation.first(entropy));
@@ -29,6 +34,7 @@ class IncarnationMonitorTest {
     private final List<Incarnation> behind = new ArrayList<>();
     private final List<Promise<Void>> lossSaves = new ArrayList<>();
     private Incarnations onDisk;
+    private Ring ring;
 
     private final class Disk implements IncarnationMonitor.Store {
         @Override
@@ -144,13 +150,127 @@ class IncarnationMonitorTest {
     private IncarnationMonitor needingMajority(int members, List<String> checks) {
         IncarnationMonitor watch = watch(members, started, false);
         watch.onQuarantine(() -> checks.add("begun"));
-        watch.requireMajority();
+        ring = PLACEMENT.ring(1, members(members).ringMembers());
+        watch.expectSkippedMembers(() -> ring);
         return watch;
     }
 
     private void vouch(IncarnationMonitor watch, String node, Topology itsList) {
         watch.hear(node, OTHER, earlier.ownText());
-        watch.hearList(node, itsList.digest());
+        watch.hearList(node, itsList.digest(), new SpokenLevels(7, 7, 7, 7).toString());
+    }
+
+    private void change(IncarnationMonitor watch, Topology list) {
+        ring = PLACEMENT.ring(1, list.ringMembers());
+        watch.changed(list, null, ring);
+    }
+
+    private static Topology joined(Topology list, int... numbers) {
+        Topology grown = list;
+        for (int number : numbers) {
+            grown = grown.join(new Member("node" + number, "localhost:" + (8080 + number)));
+        }
+        return grown;
+    }
+
+    @Test
+    void one_member_below_level_7_vouches_for_all_keys() {
+        IncarnationMonitor watch = needingMajority(12, new ArrayList<>());
+
+        watch.hear("node2", OTHER, earlier.ownText());
+        watch.hearList("node2", "another list", new SpokenLevels(7, 6, 6, 6).toString());
+
+        assertThat(watch.isConfirmed()).isTrue();
+    }
+
+    @Test
+    void one_member_vouches_for_all_keys_if_every_member_is_a_replica() {
+        IncarnationMonitor watch = needingMajority(5, new ArrayList<>());
+        ring = new Placement(5, 8).ring(1, members(5).ringMembers());
+
+        vouch(watch, "node2", members(5));
+
+        assertThat(watch.isConfirmed()).isTrue();
+    }
+
+    @Test
+    void replica_vouches_for_the_shared_ranges_until_the_files_turn_out_to_be_old() {
+        IncarnationMonitor watch = needingMajority(8, new ArrayList<>());
+
+        vouch(watch, "node2", members(8));
+
+        assertThat(watch.isConfirmed()).isFalse();
+        assertThat(readGate.held().ranges()).isEqualTo(ring.rangesOf("node1").within(ring.rangesOf("node2")));
+        watch.hear("node3", OTHER, earlier.advanced().ownText());
+        assertThatThrownBy(readGate::held).hasMessageContaining("cannot serve reads");
+    }
+
+    @Test
+    void majority_is_counted_among_all_nodes_that_were_members_since_the_files() {
+        List<String> checks = new ArrayList<>();
+        IncarnationMonitor watch = needingMajority(4, checks);
+        Topology later = joined(members(4), 5, 6).leave("node5").leave("node6");
+        change(watch, later);
+
+        vouch(watch, "node2", later);
+        vouch(watch, "node3", later);
+
+        assertThat(checks).containsExactly("begun");
+        assertThatThrownBy(readGate::held).hasMessageContaining("cannot serve reads");
+        vouch(watch, "node4", later);
+        assertThat(watch.isConfirmed()).isTrue();
+    }
+
+    @Test
+    void replica_cannot_vouch_for_any_range_after_a_departure_and_the_doubt_is_saved() {
+        IncarnationMonitor watch = needingMajority(8, new ArrayList<>());
+        Topology later = members(8).leave("node8");
+        change(watch, later);
+
+        vouch(watch, "node2", later);
+        saves.get(0).complete();
+
+        assertThatThrownBy(readGate::held).hasMessageContaining("cannot serve reads");
+        assertThat(published).last().matches(Incarnations::isQuarantined);
+    }
+
+    @Test
+    void last_of_the_old_members_cannot_vouch_alone_although_all_have_responded() {
+        IncarnationMonitor watch = needingMajority(4, new ArrayList<>());
+        Topology later = joined(members(4), 5, 6).leave("node3").leave("node4");
+        change(watch, later);
+        for (String newcomer : List.of("node5", "node6")) {
+            watch.hear(newcomer, OTHER, null);
+            watch.hearList(newcomer, later.digest(), new SpokenLevels(7, 7, 7, 7).toString());
+        }
+
+        vouch(watch, "node2", later);
+
+        assertThat(watch.isConfirmed()).isFalse();
+    }
+
+    @Test
+    void all_members_of_the_old_list_are_not_all_members() {
+        IncarnationMonitor watch = needingMajority(3, new ArrayList<>());
+        vouch(watch, "node2", members(12));
+        vouch(watch, "node3", members(12));
+
+        change(watch, members(12));
+
+        assertThat(watch.isConfirmed()).isFalse();
+    }
+
+    @Test
+    void member_that_never_knew_the_node_confirms_it_only_once_the_others_had_time_to_respond() {
+        IncarnationMonitor watch = watch(3, started, false);
+        Promise<Void> timeIsUp = Promise.promise();
+        watch.awaitFirstResponses(timeIsUp.future());
+
+        watch.hear("node2", OTHER, null);
+        assertThat(answersReads()).isFalse();
+        timeIsUp.complete();
+
+        assertThat(answersReads()).isTrue();
     }
 
     @Test
@@ -161,8 +281,8 @@ class IncarnationMonitorTest {
         vouch(watch, "node2", members(5));
         watch.hear("node2", OTHER, started.ownText());
         assertThat(answersReads()).isFalse();
-        watch.changed(members(5), null, null);
-        assertThat(answersReads()).as("two of five").isFalse();
+        change(watch, members(5));
+        assertThat(watch.isConfirmed()).as("two of five").isFalse();
         vouch(watch, "node3", members(5));
 
         assertThat(answersReads()).isTrue();
@@ -177,7 +297,7 @@ class IncarnationMonitorTest {
         vouch(watch, "node2", members(4));
         watch.hear("node3", OTHER, null);
         assertThat(checks).containsExactly("begun");
-        assertThat(answersReads()).isFalse();
+        assertThat(watch.isConfirmed()).isFalse();
         watch.endQuarantine();
 
         assertThat(answersReads()).isTrue();

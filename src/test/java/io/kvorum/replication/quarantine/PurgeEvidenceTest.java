@@ -64,4 +64,30 @@ class PurgeEvidenceTest {
 
         assertThat(verdict(evidence)).isEqualTo(Verdict.KEEP);
     }
+
+    @Test
+    void unverified_replica_is_a_witness_only_if_its_files_are_younger_than_the_value() {
+        PurgeEvidence evidence = evidence(3, 2, 2);
+        evidence.witnessed(LATER, null);
+        evidence.unverified("node3", new PurgeHorizon(0, 999, 0), null);
+        assertThat(verdict(evidence)).isEqualTo(Verdict.WAIT);
+        assertThat(evidence.awaited()).containsExactly("node3");
+
+        evidence.unverified("node3", LATER, null);
+
+        assertThat(verdict(evidence)).isEqualTo(Verdict.SET_ASIDE);
+    }
+
+    @Test
+    void dead_replica_is_not_awaited_if_another_shows_that_no_purge_has_reached_the_value() {
+        PurgeEvidence evidence = evidence(3, 2, 2);
+        evidence.trustEachHorizon();
+        evidence.await("node3");
+        evidence.abstained(PurgeHorizon.NONE);
+        assertThat(verdict(evidence)).isEqualTo(Verdict.WAIT);
+
+        evidence.witnessed(new PurgeHorizon(0, 999, 0), null);
+
+        assertThat(verdict(evidence)).isEqualTo(Verdict.KEEP);
+    }
 }

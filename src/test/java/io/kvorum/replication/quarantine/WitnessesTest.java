@@ -20,10 +20,11 @@ class WitnessesTest {
         if (ofB != null) {
             statuses.put(
                     "b",
-                    new PurgeStatus(PurgeHorizon.NONE, ofB, Set.of(awaitedByB.split(" ", -1)), CleanupReports.NONE));
+                    new PurgeStatus(
+                            PurgeHorizon.NONE, ofB, Set.of(awaitedByB.split(" ", -1)), CleanupReports.NONE, false));
         }
         if (ofC != null) {
-            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of(), CleanupReports.NONE));
+            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of(), CleanupReports.NONE, false));
         }
         return new Witnesses("a", List.of("a", "b", "c"), statuses);
     }

@@ -177,6 +177,13 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void checkingOldFiles(Set<String> awaited) {
+        if (!awaited.isEmpty()) {
+            saw("old files wait for a member");
+        }
+    }
+
+    @Override
     public void cannotCheckOldFiles(Set<String> replicas) {
         log.accept(() -> node + ": cannot check its old files, because " + replicas + " miss a source");
         saw("old files wait for the operator");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.cluster.Member;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Layout;
 import io.kvorum.request.ReadRequest;
@@ -14,6 +15,7 @@ import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.Record;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -181,14 +183,86 @@ class DeadMemberSchedulesTest {
     }
 
     @Test
-    void late_copy_finds_no_place_on_a_former_replica() {
+    void former_replica_is_asked_until_a_snapshot_covers_its_cleanup() {
         found("{}");
+        String lost = keyLostBy(dead);
+        script.put(lost, "v");
+        script.pass(6);
+        dead.disk().failSyncsOf(name -> name.startsWith("snapshot"));
+        script.join();
+
+        script.pass(100);
+
+        assertThat(dead.held(lost)).isNull();
+        assertThat(script.a.process().coordinator().formerReplicas().holders().of(lost))
+                .contains(dead.id());
+    }
+
+    private void restartKeepingTombstonesForever(SimNode node) {
+        node.kill();
+        node.configure(node.config().with(JsonObject.of("tombstones", JsonObject.of("keepSeconds", 0))));
+        script.start(node);
+    }
+
+    @Test
+    void member_that_keeps_tombstones_forever_stops_the_purge_of_other_keys_too() {
+        found("{}");
+        restartKeepingTombstonesForever(dead);
+        String key = unrelatedKey("key");
+        script.write(key, "v", PurgeScript.IF_ABSENT);
+        script.delete(key);
+
+        script.pass(60);
+
+        assertThat(script.isPurged(key)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disk", "join", "leave"})
+    void locks_are_purged_although_the_voter_list_cannot_settle(String change) {
+        found("{'tombstones':{'keepSeconds':864000}}");
+        dead.kill();
+        script.pass(5);
+        SimNode other = script.b;
+        Layout founded = layout();
+        switch (change) {
+            case "disk" -> {
+                other.kill();
+                other.wipe();
+                other.start();
+            }
+            case "join" -> script.ask(script.a, new CoordinatorMessages.Join(startNewcomer()));
+            default -> script.ask(script.a, new CoordinatorMessages.Leave(other.id(), true));
+        }
+        script.pass(30);
+        String lock = key(
+                "lock",
+                key -> founded.replicas(key).contains(script.a.id())
+                        && !founded.replicas(key).contains(dead.id())
+                        && founded.replicas(key).contains(other.id()) == change.equals("disk"));
+        script.write(lock, "v", PurgeScript.IF_ABSENT);
+
+        purge(lock);
+    }
+
+    private Member startNewcomer() {
+        script.cluster.node(NEWCOMER).start();
+        return new Member(NEWCOMER, SimSettings.address(NEWCOMER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void late_copy_finds_no_place_on_a_former_replica(boolean keepsForever) {
+        found("{'tombstones':{'keepSeconds':864000}}");
         String lost = keyLostBy(dead);
         script.put(lost, "v");
         script.pass(1);
         Record late = dead.held(lost);
         script.join();
         script.awaitCleanupReports();
+        if (keepsForever) {
+            restartKeepingTombstonesForever(dead);
+        }
 
         script.a.process().coordinator().repair().hintedHandoff().add(dead.id(), late);
         script.pass(5);
@@ -288,9 +362,9 @@ class DeadMemberSchedulesTest {
         dead.start();
         script.pass(5);
 
-        assertThat(script.a.process().coordinator().members().readGate().isConfirmed())
-                .as("serves its old files")
-                .isFalse();
+        assertThat(script.a.process().coordinator().members().readGate().refusal(key))
+                .as("the refusal to serve its old files")
+                .isNotNull();
         script.start(witnesses.toArray(SimNode[]::new));
         script.pass(15);
         assertThat(script.copies(key)).isEmpty();

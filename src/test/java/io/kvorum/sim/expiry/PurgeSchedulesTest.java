@@ -137,7 +137,8 @@ class PurgeSchedulesTest {
         script.pass(40);
 
         assertThat(script.tryWrite(script.a, "login", "v", RequestOptions.NONE))
-                .hasMessageContaining("start or remove the node that is down: node3");
+                .hasMessageContaining(
+                        "Some of that space might not be reclaimed until you start or remove the node that is down: node3");
     }
 
     @Test

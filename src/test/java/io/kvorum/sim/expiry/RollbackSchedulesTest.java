@@ -338,9 +338,6 @@ class RollbackSchedulesTest {
         rollBackSecondNode(filesFromBeforePurge(EngineType.MEMORY, "lww", false));
         script.c.kill();
         script.c.wipe();
-        // Otherwise the empty node may respond first, and take the records before they are known to be old.
-        script.b.start();
-        script.pass(2);
 
         script.startAll();
 
@@ -364,13 +361,25 @@ class RollbackSchedulesTest {
                 .as("copies, of which the old files have one")
                 .hasSize(1);
         assertThat(setAside(script.b)).isEmpty();
-        script.b.kill();
+    }
+
+    @Test
+    void node_that_waited_for_its_operator_names_the_member_that_it_waits_for_next() {
+        rollBackDuringHandoverWithoutSource();
+        long before = script.cluster.coverage().times("old files wait for a member");
+
+        script.a.kill();
+        script.pass(30);
+
+        assertThat(script.cluster.coverage().times("old files wait for a member"))
+                .isGreaterThan(before);
     }
 
     @Test
     void node_waits_beside_a_handover_without_its_source_until_its_old_files_are_discarded() {
         rollBackDuringHandoverWithoutSource();
 
+        script.b.kill();
         script.b.wipe();
         script.start(script.b);
 
@@ -382,6 +391,7 @@ class RollbackSchedulesTest {
     void node_keeps_its_values_beside_a_handover_without_its_source_once_purging_is_turned_off() {
         rollBackDuringHandoverWithoutSource();
 
+        script.b.kill();
         script.b.configure(script.b.config().with(JsonObject.of("tombstones", JsonObject.of("keepSeconds", 0))));
         script.start(script.b);
 

@@ -13,7 +13,9 @@ import io.kvorum.version.Record;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -24,8 +26,10 @@ import java.util.stream.IntStream;
  * @param zones the number of zones; 0 for none
  * @param deaths one fault for each dead member
  * @param others the joins, and passing faults of the other members
+ * @param subject the number of the living founder to which the twist happens
  */
-public record LastingDeaths(SimSettings settings, int zones, List<Fault> deaths, List<Fault> others) {
+public record LastingDeaths(
+        SimSettings settings, int zones, List<Fault> deaths, List<Fault> others, Twist twist, int subject) {
     private static final long SECOND = 1_000_000_000L;
     private static final long UNTIL_THE_END_MILLIS = 3_600_000;
     private static final int CALLS_PER_CLIENT = 40;
@@ -46,6 +50,19 @@ public record LastingDeaths(SimSettings settings, int zones, List<Fault> deaths,
         Kind.RESTART,
         Kind.PAUSE
     };
+
+    /** What else happens to one of the living members. */
+    public enum Twist {
+        NONE,
+        /** It is removed without a move while the others are dead. */
+        LEAVE,
+        /** It gets an empty disk while the others are dead. */
+        LOST_DISK,
+        /** After the purges it starts on files from before the deaths, and reaches only the members that were dead. */
+        ROLLBACK,
+        /** The same, after one of the members that could recognize the files has been removed. */
+        ROLLBACK_AFTER_LEAVE
+    }
 
     /** One cluster in five has 8 to 12 founders. The pings of so many are costly. */
     public static LastingDeaths draw(long seed, SimSettings drawn) {
@@ -71,7 +88,16 @@ public record LastingDeaths(SimSettings settings, int zones, List<Fault> deaths,
         for (int joins = random.nextInt(SPARE_NODES + 1); joins > 0; joins--) {
             others.add(new Fault(Kind.JOIN, 4_000 + random.nextInt(joins == 1 ? 6_000 : 26_000), 0, 0, 0, 0));
         }
-        return new LastingDeaths(settings, random.nextBoolean() ? 0 : 3 + random.nextInt(2), deaths, others);
+        int zones = random.nextBoolean() ? 0 : 3 + random.nextInt(2);
+        Twist twist = Twist.values()[random.nextInt(Twist.values().length)];
+        int subject = order.get(nodes - 1);
+        long atMillis = DEATH_MILLIS + 3_000L + random.nextInt(20_000);
+        if (twist == Twist.LOST_DISK) {
+            others.add(new Fault(Kind.EMPTY_DISK, atMillis, 300, subject, subject, 0));
+        } else if (twist == Twist.LEAVE && dead.size() < (nodes - 1) / 2) {
+            others.add(new Fault(Kind.LEAVE, atMillis, 0, subject, subject, 0));
+        }
+        return new LastingDeaths(settings, zones, deaths, others, twist, subject);
     }
 
     /** To be called before the nodes start. */
@@ -110,15 +136,72 @@ public record LastingDeaths(SimSettings settings, int zones, List<Fault> deaths,
             player.after(100L * i, () -> Rollback.write(cluster, client, key, key, random));
             player.after(DEATH_MILLIS + 4_000 + 300L * i, () -> Rollback.write(cluster, client, key, null, random));
         }
-        return () -> requirePurges(cluster, founded);
+        Map<String, byte[]> files = new HashMap<>();
+        SimNode node = cluster.nodes().get(subject);
+        player.after(DEATH_MILLIS - 1, () -> files.putAll(node.backup()));
+        return () -> {
+            requirePurges(cluster, founded);
+            if (twist == Twist.ROLLBACK || twist == Twist.ROLLBACK_AFTER_LEAVE) {
+                rollBack(cluster, player, files, random);
+            }
+        };
     }
 
-    /** Joins only take keys away, so a dead member can hold only the keys that it had at the founding. */
+    /** The members that missed the purges must not let the node serve a purged value, even if it starts twice. */
+    private void rollBack(SimCluster cluster, FaultPlayer player, Map<String, byte[]> files, Random random) {
+        SimNode node = cluster.nodes().get(subject);
+        List<SimNode> dead =
+                deaths.stream().map(death -> cluster.nodes().get(death.node())).toList();
+        List<SimNode> witnesses = cluster.running().stream()
+                .filter(other -> other.isUp() && other != node && !dead.contains(other))
+                .toList();
+        List<String> purged = cluster.history().keys().stream()
+                .filter(key -> node.held(key) == null && witnesses.stream().allMatch(other -> other.held(key) == null))
+                .filter(key -> key.startsWith("archive"))
+                .toList();
+        node.kill();
+        node.leaveDown();
+        node.restore(files, false);
+        cluster.network().healAll();
+        dead.forEach(SimNode::resume);
+        dead.forEach(SimNode::start);
+        cluster.time().run(5 * SECOND);
+        if (twist == Twist.ROLLBACK_AFTER_LEAVE) {
+            int leaver = cluster.nodes().indexOf(witnesses.get(random.nextInt(witnesses.size())));
+            player.begin(new Fault(Kind.LEAVE, 0, 0, leaver, leaver, 0));
+            cluster.time().run(5 * SECOND);
+        }
+        for (SimNode witness : witnesses) {
+            cluster.network().link(node.id(), witness.id()).cut = true;
+            cluster.network().link(witness.id(), node.id()).cut = true;
+        }
+        for (int starts = 1 + random.nextInt(2); starts > 0; starts--) {
+            node.kill();
+            node.start();
+            cluster.time().run(4 * SECOND);
+            purged.forEach(key -> requireNotServed(node, key));
+        }
+        cluster.coverage().count("old files beside members that were dead");
+    }
+
+    private static void requireNotServed(SimNode node, String key) {
+        if (node.isUp()
+                && !node.state(key).values().isEmpty()
+                && node.process().coordinator().members().readGate().refusal(key) == null) {
+            throw new Violation(Promise.NO_DELETE_UNDONE, node.id() + " serves " + key + " from its old files");
+        }
+    }
+
+    /**
+     * Joins only take keys away, so a dead member can hold only the keys that it had at the founding. The keys of a node
+     * that has left without a move wait for all members.
+     */
     private void requirePurges(SimCluster cluster, Ring founded) {
         List<String> dead =
                 deaths.stream().map(death -> SimSettings.id(death.node())).toList();
         List<String> free = cluster.history().keys().stream()
                 .filter(key -> Collections.disjoint(founded.replicas(key).nodes(), dead))
+                .filter(key -> twist != Twist.LEAVE || !founded.replicas(key).contains(SimSettings.id(subject)))
                 .toList();
         long purged = cluster.coverage().times("tombstones purged");
         for (int seconds = 0; !tombstones(cluster, free).isEmpty(); seconds += 2) {

@@ -80,6 +80,11 @@ final class ReservedKeyTransfer {
         return awaitsRanges || sources.values().stream().anyMatch(source -> source.pulling && source.trouble == null);
     }
 
+    /** Whether a page has been requested, and is not stored yet. */
+    boolean isPulling() {
+        return sources.values().stream().anyMatch(source -> source.pulling);
+    }
+
     /** The reasons why pages failed. */
     Stream<String> troubles() {
         return sources.values().stream().map(source -> source.trouble).filter(Objects::nonNull);

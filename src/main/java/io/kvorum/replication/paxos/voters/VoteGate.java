@@ -1,5 +1,7 @@
 package io.kvorum.replication.paxos.voters;
 
+import io.kvorum.cluster.Voter;
+import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.KvorumException;
@@ -43,7 +45,8 @@ public final class VoteGate {
             boolean votersAreMembers,
             boolean isVoter,
             boolean isNextVoter,
-            KeyRanges lacking) {
+            KeyRanges lacking,
+            KeyRanges ofDeparted) {
         static View of(VoterState state, Layout members) {
             VoterLists lists = state.lists();
             RingMembers voters = lists.inForce().ringMembers();
@@ -58,7 +61,22 @@ public final class VoteGate {
                     same,
                     lists.inForce().has(state.voter()),
                     lists.inForce().nextVoters().contains(state.voter()),
-                    state.rights().lacks(lists.last()));
+                    state.rights().lacks(lists.last()),
+                    ofDeparted(state, members));
+        }
+
+        /** The keys on which a departed node had a vote. It keeps them until a list without it has settled. */
+        private static KeyRanges ofDeparted(VoterState state, Layout members) {
+            VoterLists lists = state.lists();
+            KeyRanges keys = KeyRanges.NONE;
+            for (VoterList list : lists.lists()) {
+                for (Voter voter : list.voters()) {
+                    if (!members.ring().nodes().contains(voter.id())) {
+                        keys = keys.plus(list.rangesOf(voter, state.placement()));
+                    }
+                }
+            }
+            return keys;
         }
 
         /**
@@ -161,15 +179,18 @@ public final class VoteGate {
     }
 
     /**
-     * Whether the voters are the members and all have their keys, so that no other node is a source of reserved keys.
+     * Whether the voters are the members, no reserved keys are on their way to this node, and no departed voter has kept
+     * one of these keys. This does not wait for the list to settle, which a dead voter may prevent.
      */
-    public boolean isAtRest() {
+    public boolean isAtRest(List<String> keys) {
         View now = view();
         return now != null
                 && now.votersAreMembers()
                 && !now.members().isMoving()
                 && now.isVoter()
-                && now.state().lists().isSettled();
+                && now.state().lists().settled() > 0
+                && (keys.isEmpty() || !watch.isPulling())
+                && keys.stream().noneMatch(now.ofDeparted()::contains);
     }
 
     /**

@@ -154,6 +154,11 @@ public final class VoterMonitor {
         return file.state();
     }
 
+    /** Whether a page of reserved keys may be on its way to this node. */
+    boolean isPulling() {
+        return transfers.values().stream().anyMatch(ReservedKeyTransfer::isPulling);
+    }
+
     /** The voting status; null until all members support conditional writes. Callable from any thread. */
     public VotingStatus status() {
         return status;

@@ -1,0 +1,23 @@
+package io.kvorum.node.meters;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.testing.LoggedLines;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReplicationMetersTest {
+    @Test
+    void node_that_waits_for_its_operator_logs_the_reason_and_both_remedies() {
+        try (LoggedLines log = LoggedLines.of("io.kvorum.replication")) {
+            new ReplicationMeters(new SimpleMeterRegistry()).cannotCheckOldFiles(Set.of("node4"));
+
+            assertThat(log.all())
+                    .contains("ERROR Cannot tell whether some of this node's outdated values were deleted, because a"
+                            + " former member never handed all its data over to node4. To discard the values, move this"
+                            + " node's data directory aside and restart the node. To keep them, although deleted keys"
+                            + " may return, start it once with --set tombstones.keepSeconds=0");
+        }
+    }
+}

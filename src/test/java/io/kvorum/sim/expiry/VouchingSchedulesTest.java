@@ -1,0 +1,159 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.request.ReadAnswer;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.storage.EngineType;
+import io.kvorum.testing.Versions;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which members a node of six needs at its start, on its latest files or on old ones. */
+@Tag("long")
+class VouchingSchedulesTest {
+    private PurgeScript script;
+    private SimNode fourth;
+    private SimNode fifth;
+    private SimNode sixth;
+
+    /** A key of the first three nodes. */
+    private String key;
+
+    private void found(String settings) {
+        script = new PurgeScript(EngineType.MEMORY, Tuning.AMPLE_MEMORY, 6, 0, settings);
+        fourth = script.cluster.node("node4");
+        fifth = script.cluster.node("node5");
+        sixth = script.cluster.node("node6");
+        script.awaitCleanupReports();
+        key = keyWhose(ids -> ids.containsAll(List.of(script.a.id(), script.b.id(), script.c.id())));
+    }
+
+    private String keyWhose(Predicate<List<String>> replicasFit) {
+        return IntStream.range(0, 10_000)
+                .mapToObj(i -> "key" + i)
+                .filter(candidate -> replicasFit.test(script.a.process().replicasOf(candidate)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private KvorumException refusal(SimNode node) {
+        return node.process().coordinator().members().readGate().refusal(key);
+    }
+
+    private Map<String, byte[]> filesFromBeforePurge() {
+        script.put(key, "v");
+        script.pass(1);
+        Map<String, byte[]> files = script.a.backup();
+        script.delete(key);
+        script.within(150, "the purge", () -> script.isPurged(key));
+        return files;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lww", "siblings"})
+    void key_is_served_after_a_power_cut_as_soon_as_a_quorum_of_its_replicas_is_back(String policy) {
+        found("{'conflicts':'" + policy + "'}");
+        script.write(key, "v", policy.equals("lww") ? PurgeScript.IF_ABSENT : RequestOptions.NONE);
+        script.pass(1);
+        script.cluster.running().forEach(SimNode::losePower);
+
+        script.a.start();
+        script.b.start();
+        script.pass(5);
+
+        long deadline = script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND;
+        Future<ReadAnswer> read =
+                script.ask(script.a, new CoordinatorMessages.Read(new ReadRequest(key, RequestOptions.NONE, deadline)));
+        assertThat(read.cause()).isNull();
+        assertThat(Versions.text(read.result().versioned())).isEqualTo("v");
+        script.write(key, "w", policy.equals("lww") ? PurgeScript.IF_PRESENT : RequestOptions.NONE);
+    }
+
+    @Test
+    void key_is_not_purged_while_one_of_its_replicas_could_vouch_for_the_old_files_of_another() {
+        found("{}");
+        script.write(key, "v", PurgeScript.IF_ABSENT);
+        script.cut(script.a, script.b, true);
+        script.delete(key);
+
+        script.pass(60);
+
+        assertThat(script.isPurged(key)).isFalse();
+    }
+
+    @Test
+    void members_that_missed_the_purge_cannot_vouch_in_a_cluster_that_has_shrunk_although_the_node_restarts() {
+        found("{}");
+        fifth.kill();
+        sixth.kill();
+        Map<String, byte[]> files = filesFromBeforePurge();
+        script.a.kill();
+        script.start(fifth, sixth);
+        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.pass(10);
+        List<SimNode> witnesses = List.of(script.b, script.c, fourth);
+        witnesses.forEach(witness -> script.cut(script.a, witness, true));
+        script.a.restore(files, false);
+
+        for (int start = 1; start <= 2; start++) {
+            script.a.start();
+            script.pass(5);
+            assertThat(refusal(script.a)).as("the refusal at start %d", start).isNotNull();
+            script.a.kill();
+        }
+
+        script.cluster.network().healAll();
+        script.start(script.a);
+        script.pass(15);
+        assertThat(script.copies(key)).isEmpty();
+    }
+
+    @Test
+    void check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted() {
+        found("{}");
+        sixth.kill();
+        Map<String, byte[]> files = filesFromBeforePurge();
+        Stream.of(script.a, script.b, script.c).forEach(SimNode::kill);
+        script.a.restore(files, false);
+        script.start(script.b, script.c);
+
+        script.a.start();
+        script.pass(2);
+        script.within(30, "the end of the check", () -> refusal(script.a) == null);
+
+        assertThat(script.copies(key)).isEmpty();
+    }
+
+    @Test
+    void all_tombstones_are_held_back_while_a_check_of_old_files_waits_for_a_dead_replica() {
+        found("{}");
+        String other = keyWhose(
+                ids -> ids.contains(script.b.id()) && !ids.contains(script.a.id()) && !ids.contains(script.c.id()));
+        Map<String, byte[]> files = filesFromBeforePurge();
+        script.c.kill();
+        script.a.kill();
+        script.a.restore(files, false);
+        script.a.start();
+        script.pass(5);
+
+        assertThat(script.tryWrite(script.b, other, null, RequestOptions.NONE)).isNull();
+        script.pass(90);
+
+        assertThat(script.b.process().coordinator().purges().heldBackBytes())
+                .isEqualTo(script.b.held(other).line().length);
+    }
+}
