@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Member;
-import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Layout;
+import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
@@ -15,6 +15,7 @@ import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.Record;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -306,20 +307,27 @@ class DeadMemberSchedulesTest {
                 .filter(node -> node != script.a)
                 .findFirst()
                 .orElseThrow();
+        String late = layout().replicas(key).stream()
+                .filter(id -> !id.equals(script.a.id()) && !id.equals(stale.id()))
+                .findFirst()
+                .orElseThrow();
+        // One replica misses the write. The repair begins when the read's call to another times out.
+        script.cluster
+                .network()
+                .holdBy((from, call, send) -> call.address().startsWith(stale.id())
+                        ? call.path().equals("/internal/replicate")
+                        : call.address().startsWith(late) && call.path().equals("/internal/fetch"));
         script.put(key, "v");
-        script.pass(1);
-        script.ask(
-                stale,
-                new StorageMessages.PurgeExpired(
-                        key, InstantReplicas.held(stale.held(key)).digest()));
-        long fetches = script.cluster.calls("fetch");
-        dead.process()
+        Future<ReadAnswer> read = dead.process()
                 .request(
                         new CoordinatorMessages.Read(new ReadRequest(
                                 key, RequestOptions.NONE, script.cluster.time().nowNanos() + 2 * PurgeScript.SECOND)),
                         SimSettings.TIMEOUT_MILLIS);
-        script.cluster.time().runUntil(() -> script.cluster.calls("fetch") == fetches + 3, PurgeScript.SECOND);
+        script.cluster.time().runUntil(read::isComplete, PurgeScript.SECOND);
+        script.cluster.time().run(PurgeScript.SECOND / 50);
+        assertThat(stale.held(key)).isNull();
         dead.pause();
+        script.cluster.network().holdBy((from, call, send) -> false);
 
         purge(key);
         dead.resume();

@@ -127,7 +127,9 @@ class VouchingSchedulesTest {
         found("{}");
         sixth.kill();
         Map<String, byte[]> files = filesFromBeforePurge();
-        Stream.of(script.a, script.b, script.c).forEach(SimNode::kill);
+        // A crash would bring the tombstone back, which needs no witness.
+        Stream.of(script.a, script.b, script.c).forEach(SimNode::stop);
+        script.pass(2);
         script.a.restore(files, false);
         script.start(script.b, script.c);
 
@@ -136,6 +138,15 @@ class VouchingSchedulesTest {
         script.within(30, "the end of the check", () -> refusal(script.a) == null);
 
         assertThat(script.copies(key)).isEmpty();
+        assertThat(script.cluster.coverage().times("old files checked")).isOne();
+        assertThat(script.a.backup().keySet()).anyMatch(file -> file.startsWith("set-aside-"));
+        assertThat(script.b
+                        .process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .hasHeardAll())
+                .isFalse();
     }
 
     @Test
