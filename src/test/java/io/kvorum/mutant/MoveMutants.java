@@ -36,7 +36,7 @@ final class MoveMutants {
             ZONES + "node_on_a_new_disk_answers_range_by_range_as_all_other_holders_have_given";
     private static final String ZONE_LOST = ZONES + "founders_that_name_zones_stand_the_loss_of_one";
     private static final String WRITE_QUORUM = "new WriteCoordination(request, quorum, asOf.spec()";
-    private static final String READ_QUORUM = "askingOrder(quorum.nodes(), reads.hedgeDelay()), quorum,";
+    private static final String READ_QUORUM = "request, order, quorum,";
     private static final String LIST_QUORUM = "return layout.isCoveredBy(holding, required);";
     private static final String STEP_QUORUM = "collect(quorum, node -> send(node, message)";
     private static final String UNHEARD = "the coordinator must have missed the switch";
@@ -304,7 +304,10 @@ final class MoveMutants {
             Mutant.of(
                             "absent-member-takes-itself-for-lost",
                             "A member that was absent from a move waits for all other replicas of its keys.")
-                    .in("replication/transfer/Holdings.java", "return wasAbsent(self, settled, current)", "return false")
+                    .in(
+                            "replication/transfer/Holdings.java",
+                            "return wasAbsent(self, settled, current)",
+                            "return false")
                     .caughtByTest(MISSED_TWO, "another member must be dead when it returns"),
             Mutant.of("absent-member-pulls-nothing", "A member serves the ranges that it gained while it was absent.")
                     .in(
@@ -366,7 +369,7 @@ final class MoveMutants {
     private MoveMutants() {}
 
     private static String readingFrom(String quorum) {
-        return "askingOrder(" + quorum + ".nodes(), reads.hedgeDelay()), " + quorum + ",";
+        return "request, askingOrder(" + quorum + ".nodes(), reads.hedgeDelay()), " + quorum + ",";
     }
 
     private static String presentOnlyIf(String step) {
