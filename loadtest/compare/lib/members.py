@@ -5,6 +5,7 @@ hour, and then measure how they drive each other out of the processor's caches.
 """
 
 import contextlib
+import functools
 from typing import Any
 
 import builds
@@ -38,7 +39,7 @@ class Kvorum12(Kvorum3):
         command = [*java(self.options), *OPENS, "-cp", f"{self.options.classes}:{self.jar}", "ManyNodes", *arguments]
         self.run(Server(self.name, command, self.stage.directory(f"{self.prefix}jvm")))
         for index in range(self.nodes):
-            self.await_answer(self.servers[0], lambda url=self.url_of(index): self.complete(url))
+            self.await_answer(self.servers[0], functools.partial(self.complete, self.url_of(index)))
 
 
 def run(context: Any) -> None:

@@ -217,7 +217,9 @@ class CallFormsTest {
             assertThat(text(TransferCodec.encodePage(new Slice(List.of(), List.of(), null, 12), state)))
                     .isEqualTo(last);
         }
-        assertThat(State.values()).extracting(State::wireName).containsExactly("whole", "receiving", "passed_over");
+        assertThat(State.values())
+                .extracting(State::wireName)
+                .containsExactly("whole", "receiving", "gaining", "passed_over");
     }
 
     @Test
