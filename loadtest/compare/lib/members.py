@@ -20,6 +20,8 @@ from subjects import Kvorum3, java
 
 CALLS_PER_NODE = 16
 JAVA_OPTS = ["-Xmx3g"]
+# Nodes that share a JVM share its log too, and each of them would write every line.
+FLAGS = [f"--set={setting}" for setting in (*builds.SETTINGS, "log.requests=errors")]
 # What the manifest of the jar opens, which counts only with -jar.
 OPENS = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.nio", "sun.nio.ch", "java.lang")]
 
@@ -28,14 +30,12 @@ class Kvorum12(Kvorum3):
     name = "kvorum-12"
     title = "Kvorum, 12 nodes in one JVM"
     nodes = 12
-    # Nodes that share a JVM share its log too, and each of them would write every line.
-    settings = (*builds.SETTINGS, "log.requests=errors")
 
     def start(self) -> None:
         self.ports = free_ports(self.nodes)
         self.url = self.url_of(0)
         commands = [self.command(index) for index in range(self.nodes)]
-        arguments = [word for command in commands for word in ("--and", *command[command.index("server") :])][1:]
+        arguments = [word for command in commands for word in ("--and", *command[command.index("server") :], *FLAGS)][1:]
         command = [*java(self.options), *OPENS, "-cp", f"{self.options.classes}:{self.jar}", "ManyNodes", *arguments]
         self.run(Server(self.name, command, self.stage.directory(f"{self.prefix}jvm")))
         for index in range(self.nodes):

@@ -83,7 +83,7 @@ public record Layout(Ring ring, QuorumSpec spec, long version, Layout next) {
                 .filter(ring ->
                         ring.placement().equals(placement) && ring.members().equals(members))
                 .findFirst()
-                .map(ring -> ring.asOf(epoch))
+                .map(ring -> Placement.asOf(epoch, ring))
                 .orElseGet(() -> placement.ring(epoch, members));
     }
 

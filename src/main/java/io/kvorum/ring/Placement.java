@@ -25,6 +25,14 @@ public record Placement(int n, int vnodes) {
         return new Ring(epoch, this, members);
     }
 
+    /**
+     * The same ring as of another epoch. The result shares the tokens and preference lists, but is a new object, because
+     * work in progress detects a changed member list by the identity of the ring.
+     */
+    public static Ring asOf(long epoch, Ring ring) {
+        return new Ring(epoch, ring);
+    }
+
     /** The keys of which the node is a replica on the ring of these members. */
     public KeyRanges rangesOf(String node, RingMembers members) {
         return members.contains(node) ? ring(0, members).rangesOf(node) : KeyRanges.NONE;

@@ -46,21 +46,13 @@ public final class Ring {
         this.tables = new PreferenceList[members.size() + 1][];
     }
 
-    private Ring(long epoch, Ring same) {
+    Ring(long epoch, Ring same) {
         this.epoch = epoch;
         this.placement = same.placement;
         this.members = same.members;
         this.tokens = same.tokens;
         this.positions = same.positions;
         this.tables = same.tables;
-    }
-
-    /**
-     * This ring as of another epoch. The result shares the tokens and preference lists, but is a new object, because
-     * work in progress detects a changed member list by the identity of the ring.
-     */
-    public Ring asOf(long otherEpoch) {
-        return new Ring(otherEpoch, this);
     }
 
     private static List<Token> tokensOf(RingMembers members, int vnodes) {

@@ -33,6 +33,7 @@ public final class VertxNetty {
     }
 
     /** Closes a connection at once. Vert.x's own close first waits until all that was written has been sent. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a connection that fails to close is gone too
     public static void abort(HttpConnection connection) {
         ((ConnectionBase) connection).channelHandlerContext().close();
     }

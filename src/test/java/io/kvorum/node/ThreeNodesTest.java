@@ -78,7 +78,7 @@ class ThreeNodesTest extends NodesTest {
         Http.Answer refused = Http.get(kv("node1", "k?r=one"));
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.json().getString("detail"))
-                .contains("node1 has just started and cannot serve reads until another member verifies");
+                .contains("node1 has just started and cannot serve reads until other members verify");
         assertThat(Http.get(nodes.url("node1", "/health/ready")).status()).isEqualTo(200);
         assertThat(Http.get(nodes.url("node1", "/health")).json().getString("reads"))
                 .isEqualTo("none");

@@ -9,8 +9,8 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -18,9 +18,9 @@ import java.util.TreeSet;
 final class Settling {
     private final SortedMap<String, Stage> behind = new TreeMap<>();
     private final SortedMap<String, List<String>> hindrances = new TreeMap<>();
-    private final SortedSet<String> down = new TreeSet<>();
+    private final NavigableSet<String> down = new TreeSet<>();
     /** The members that cannot finish receiving while the others stay down. */
-    private final SortedSet<String> blocked = new TreeSet<>();
+    private final NavigableSet<String> blocked = new TreeSet<>();
 
     private final Map<String, JsonObject> healths;
 

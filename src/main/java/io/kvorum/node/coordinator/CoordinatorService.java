@@ -133,10 +133,7 @@ public final class CoordinatorService {
                 movePorts,
                 replication);
         views = new ClusterViews(config, members.membership(), peers(), moves::status, transfer, ports.clock());
-        Placement placement =
-                new Placement(starting.quorum().n(), config.cluster().vnodes());
-        VoterMonitor.Host voter =
-                new VoterMonitor.Host(settings, placement, members, moves, scheduler, ports.entropy());
+        VoterMonitor.Host voter = voterHost(config, starting, settings, ports);
         Forwarder forwarder = NodeOptions.forwarder(config, members.levels(), replication, ports.entropy());
         Paxos.Shared shared = new Paxos.Shared(replication, view::layout, hints, largeReads, forwarder);
         paxos = new Paxos(voter, starting.voter(), voters, shared);
@@ -161,6 +158,13 @@ public final class CoordinatorService {
         new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
                 .addTo(clusterHandlers);
         answerPurgesAndLists();
+    }
+
+    private VoterMonitor.Host voterHost(
+            KvorumConfig config, StartingState starting, ReplicationSettings settings, Ports ports) {
+        Placement placement =
+                new Placement(starting.quorum().n(), config.cluster().vnodes());
+        return new VoterMonitor.Host(settings, placement, cluster.members(), moves, scheduler, ports.entropy());
     }
 
     private void answerPurgesAndLists() {
