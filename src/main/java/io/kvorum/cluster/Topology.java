@@ -522,6 +522,22 @@ public final class Topology {
         return after(Math.max(epoch, other.epoch), joined);
     }
 
+    /**
+     * This result of a merge, in which the members that had left according to one of its operands count as having joined
+     * now. A concurrent change of address undoes a departure, and would otherwise hide that other nodes have replicated
+     * the member's keys meanwhile. Returns this instance if there are no such members.
+     */
+    public Topology notingReturns(Topology operand) {
+        TopologyContent changed = content;
+        for (MemberEntry theirs : operand.entries.values()) {
+            MemberEntry entry = entries.get(theirs.id());
+            if (entry != null && entry.isMember() && entry.joinedAt() < theirs.joinedAt()) {
+                changed = changed.withEntry(entry.as(Status.MEMBER, epoch + 1));
+            }
+        }
+        return changed.equals(content) ? this : after(epoch, changed);
+    }
+
     /** Whether the given digest belongs to a member list with a later layout than this one's. */
     public boolean isBehind(String otherDigest) {
         int dash = otherDigest.indexOf('-');

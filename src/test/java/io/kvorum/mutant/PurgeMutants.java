@@ -244,14 +244,14 @@ final class PurgeMutants {
             Mutant.of(
                             "majority-of-shrunken-list",
                             "Members that missed a purge vouch for old files once others have left.")
-                    .in(VOUCHERS, " + (int) departed", "")
+                    .in(VOUCHERS, " + (int) departedSinceStart(topology)", "")
                     .caughtByTest(
                             VOUCHING
                                     + "members_that_missed_the_purge_cannot_vouch_in_a_cluster_that_has_shrunk_although_the_node_restarts",
                             "a member must leave between a purge and a rollback"),
             Mutant.of(
-                            "doubt-forgotten-at-start",
-                            "A second start takes the present member list for that of the old files.")
+                            "no-check-after-departure",
+                            "A node that missed a departure waits for a majority instead of checking its files.")
                     .in(
                             "replication/members/IncarnationMonitor.java",
                             "(hasMajority || !vouchers.hasOnlyGrown(topology))",
@@ -259,7 +259,7 @@ final class PurgeMutants {
                     .caughtByTest(
                             MONITOR_TEST
                                     + "replica_cannot_vouch_for_any_range_after_a_departure_and_the_doubt_is_saved",
-                            "the node must start twice on old files"),
+                            "most members must stay down"),
             Mutant.of(
                             "last-old-member-vouches",
                             "A member that missed a purge vouches alone once all others were replaced.")
@@ -275,6 +275,22 @@ final class PurgeMutants {
                             VOUCHING
                                     + "check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted",
                             "a member must stay dead during a rollback"),
+            Mutant.of("list-saved-before-doubt", "A node saves a later member list before its doubt about old files.")
+                    .in("replication/members/IncarnationMonitor.java", "listIsLater = true;", "")
+                    .caughtByTest(
+                            VOUCHING + "node_that_stops_right_after_saving_a_later_member_list_still_doubts_its_files",
+                            "the node must stop before any member vouches"),
+            Mutant.of("hint-outlasts-purge", "A hint of a purged lock reaches a former replica that regains the key.")
+                    .in("replication/repair/HintedHandoff.java", "one.withdraw(hint);", "")
+                    .caughtByTest(
+                            DEAD + "hint_of_a_purged_lock_does_not_reach_a_former_replica_that_regains_the_key",
+                            "the hint must wait through a join, a purge and a departure"),
+            Mutant.of("undone-departure-forgotten", "A change of address hides that a member had left.")
+                    .in("cluster/Topology.java", "entry.joinedAt() < theirs.joinedAt()", "false")
+                    .caughtByTest(
+                            DEAD
+                                    + "member_that_gained_keys_is_asked_although_a_change_of_address_has_undone_the_departure",
+                            "a member must miss both changes"),
             Mutant.of("suspended-read-repairs", "A read repairs replicas however long its machine was suspended.")
                     .in("replication/ReadRepair.java", "ports.clock().machineMillis() > lastMillis", "false")
                     .caughtByTest(

@@ -61,6 +61,12 @@ public final class IncarnationMonitor implements TopologyListener {
      */
     private boolean quarantineIsPrecaution;
 
+    /**
+     * Whether the member list on disk may be later than the files, which nobody has vouched for yet. The next start could
+     * not tell which members may vouch, so the disk says that the files need a check.
+     */
+    private boolean listIsLater;
+
     /** Called when a check of old files begins; null if this node's files cannot hold purged values. */
     private Runnable whenQuarantined;
 
@@ -78,6 +84,9 @@ public final class IncarnationMonitor implements TopologyListener {
     private boolean actorSettled;
     private boolean lossUnsaved;
     private boolean saving;
+    /** Why the last save failed; null if it succeeded. */
+    private Throwable saveFailure;
+
     private Promise<Void> nextSave;
     private Future<Void> saved = Future.succeededFuture();
 
@@ -205,7 +214,24 @@ public final class IncarnationMonitor implements TopologyListener {
         return !confirmed || quarantineIsPrecaution;
     }
 
+    /** Completes when this member list may replace the one on disk. Fails if a doubt about the files cannot be saved. */
+    Future<Void> beforeSaving(Topology next) {
+        if (ring == null || isConfirmed() || vouchers.hasSameReplicas(next)) {
+            return Future.succeededFuture();
+        }
+        if (!incarnations.isQuarantined() && !listIsLater) {
+            if (vouchers.formMajority(next)) {
+                return Future.succeededFuture();
+            }
+            listIsLater = true;
+            unsaved = true;
+        }
+        return flush().compose(
+                        done -> saveFailure == null ? Future.succeededFuture() : Future.failedFuture(saveFailure));
+    }
+
     public void endQuarantine() {
+        listIsLater = false;
         quarantineIsPrecaution = false;
         keep(incarnations.withQuarantine(false));
         updateGate();
@@ -331,8 +357,7 @@ public final class IncarnationMonitor implements TopologyListener {
     /**
      * Confirms the node if enough members have vouched for it, and otherwise serves the ranges that they cover. The files
      * are checked as a precaution in two cases. If a majority has responded but cannot vouch, the remaining members may be
-     * down for long. If replicas have changed, the next start would take the new member list for that of the files, so
-     * the doubt must be on disk.
+     * down for long. If replicas have changed, a fellow replica's word covers no range.
      */
     private void countVouchers() {
         if (ring == null) {
@@ -449,6 +474,10 @@ public final class IncarnationMonitor implements TopologyListener {
         if (!confirmed) {
             confirmed = true;
             strangers.clear();
+            if (listIsLater && !incarnations.isQuarantined()) {
+                listIsLater = false;
+                keep(incarnations);
+            }
             updateGate();
         }
     }
@@ -482,7 +511,8 @@ public final class IncarnationMonitor implements TopologyListener {
      */
     private void save(Promise<Void> promise) {
         saving = true;
-        Incarnations changed = advanceDue ? incarnations.advanced() : incarnations;
+        Incarnations changed = (advanceDue ? incarnations.advanced() : incarnations)
+                .withQuarantine(incarnations.isQuarantined() || listIsLater);
         advanceDue = false;
         unsaved = false;
         boolean withLoss = lossUnsaved;
@@ -490,6 +520,7 @@ public final class IncarnationMonitor implements TopologyListener {
         Future<Void> before = withLoss ? store.saveLoss() : Future.succeededFuture();
         before.compose(kept -> store.save(changed)).onComplete(done -> {
             saving = false;
+            saveFailure = done.cause();
             lossUnsaved |= withLoss && done.failed();
             unsaved |= done.failed();
             if (done.succeeded() && changed.own().follows(incarnations.own())) {

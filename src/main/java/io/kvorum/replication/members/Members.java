@@ -66,13 +66,17 @@ public final class Members implements Subsystem {
         this.start = start;
         this.ports = ports;
         this.readGate = readGate;
-        membership = new Membership(start.topology(), start.quorum(), vnodes, ports);
         incarnationMonitor = new IncarnationMonitor(
                 self, start.topology(), start.incarnations(), start.quorum(), ports, entropy, readGate, ports::behind);
+        membership = new Membership(start.topology(), start.quorum(), vnodes, this::save);
         levels = new LevelMonitor(start.topology(), start.levels(), ports);
         clocks = new ClockMonitor(self, clock, start.topology(), ports);
         local = new LocalMember(member, () -> ports.attributes(levels.levels()), membership);
         startup = new StartupGate(ports::pingAll, incarnationMonitor, ports::renewActor);
+    }
+
+    private Future<Void> save(Topology next) {
+        return incarnationMonitor.beforeSaving(next).compose(ready -> ports.save(next));
     }
 
     @Override

@@ -89,7 +89,7 @@ public final class Membership {
 
     /** Merges another node's member list into the current list. */
     public Future<Topology> learn(Topology other) {
-        return change(current -> current.merge(other));
+        return change(current -> current.merge(other).notingReturns(current).notingReturns(other));
     }
 
     /** Adopts a layout that the voters have elected, unless a later layout is already known. */

@@ -96,13 +96,29 @@ final class Vouchers {
     boolean coverAllKeys(Topology topology) {
         long vouched = counted.stream().filter(topology::isMember).count();
         long departed = departedSinceStart(topology);
-        // A purge may have run while all of the departed nodes were members.
-        int mostMembers = topology.members().size() + (int) departed;
         boolean hasHeardAll = topology.memberIds().stream().allMatch(id -> id.equals(self) || lists.containsKey(id));
         return neverSkipped.stream().anyMatch(vouchers::contains)
                 || shared.equals(KeyRanges.ALL)
-                || vouched >= needed(mostMembers)
+                || vouched >= needed(mostMembers(topology))
                 || (vouched > 0 && hasHeardAll && departed == 0);
+    }
+
+    /** Whether the vouchers will cover all keys by their number alone, as soon as this node has the given list. */
+    boolean formMajority(Topology next) {
+        long vouched = vouchers.stream()
+                .filter(node -> next.isMember(node) && next.digest().equals(lists.get(node)))
+                .count();
+        return vouched > 0 && vouched >= needed(mostMembers(next));
+    }
+
+    /** A purge may have run while all of the departed nodes were members. */
+    private int mostMembers(Topology topology) {
+        return topology.members().size() + (int) departedSinceStart(topology);
+    }
+
+    /** Whether every key has had the same replicas since the files were written. */
+    boolean hasSameReplicas(Topology topology) {
+        return hasOnlyGrown(topology) && topology.memberIds().equals(atStart.memberIds());
     }
 
     /**

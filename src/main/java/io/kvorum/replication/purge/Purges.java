@@ -90,7 +90,7 @@ public final class Purges implements Subsystem {
                 storage::purgeExpired,
                 membership::layout);
         earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
-        reservedKeys = new ReservedKeyPurge(settings, ports, host, oldFiles);
+        reservedKeys = new ReservedKeyPurge(settings, ports, host, hintedHandoff, oldFiles);
         sweeps = sweeps(settings.retention(), ports);
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.Expired;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Removes reserved keys soon after they have expired or were deleted. Otherwise idempotency keys, or a lock for each
@@ -31,11 +33,18 @@ final class ReservedKeyPurge {
     private final ReplicationPorts ports;
     private final Purges.Host host;
     private final Membership membership;
+    private final HintedHandoff hints;
     private final OldFiles oldFiles;
     private Scheduler.Cancellable next = () -> {};
     private PacedWalk walk;
 
-    ReservedKeyPurge(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host, OldFiles oldFiles) {
+    ReservedKeyPurge(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Purges.Host host,
+            HintedHandoff hints,
+            OldFiles oldFiles) {
+        this.hints = hints;
         this.oldFiles = oldFiles;
         this.settings = settings;
         this.ports = ports;
@@ -74,7 +83,16 @@ final class ReservedKeyPurge {
                 ? oldFiles.advance()
                         .ifWitnessed(request.keys(), () -> host.storage().purge(request))
                         .map(answers -> mayPurge(request.keys()) ? answers : null)
+                        .map(answers -> answers == null || request.remove() ? answers : unlessHinted(request, answers))
                 : Future.succeededFuture();
+    }
+
+    /** Objects for the keys whose hint may still reach a node that the purge does not ask. */
+    private List<Boolean> unlessHinted(ReservedPurgeRequest request, List<Boolean> answers) {
+        return IntStream.range(0, answers.size())
+                .mapToObj(at -> answers.get(at)
+                        && hints.withdrawFromFormerReplicas(request.keys().get(at), membership.ring()))
+                .toList();
     }
 
     private Future<List<Boolean>> ask(String node, ReservedPurgeRequest request) {

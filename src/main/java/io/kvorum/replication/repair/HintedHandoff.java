@@ -57,6 +57,8 @@ public final class HintedHandoff implements Hints {
      * transit.
      */
     private final RecentKeys sent;
+    /** The reserved keys whose hint for a former replica was dropped while a delivery could still be in transit. */
+    private final RecentKeys withdrawn;
     /** The hint queue of each node. Modified on the coordinator's loop, and read by metrics scrapes. */
     private final Map<String, Missed> missed = new ConcurrentSkipListMap<>();
 
@@ -80,6 +82,7 @@ public final class HintedHandoff implements Hints {
         this.backoff = backoff;
         this.whenDropped = whenDropped;
         this.sent = new RecentKeys(ports.clock());
+        this.withdrawn = new RecentKeys(ports.clock());
     }
 
     /** Adds a hint. Two hints for the same node and key are merged. */
@@ -180,9 +183,25 @@ public final class HintedHandoff implements Hints {
                         .filter(hint -> !replicated.contains(hint.key())
                                 && hint.versioned().isReserved())
                         .toList()
-                        .forEach(one::drop);
+                        .forEach(one::withdraw);
             }
         }
+    }
+
+    /**
+     * Drops the hints of a reserved key for the peers that do not replicate it, because its purge may not raise their
+     * promise floors. Such a peer can regain the key before this node learns of that.
+     *
+     * @return whether no delivery to such a peer can be in transit any more
+     */
+    public boolean withdrawFromFormerReplicas(String key, Ring ring) {
+        for (Missed one : missed.values()) {
+            Hint hint = one.queue.find(key);
+            if (hint != null && !one.isOwn() && !ring.replicas(key).nodes().contains(one.node)) {
+                one.withdraw(hint);
+            }
+        }
+        return !withdrawn.wasNotedWithin(key, settings.retention().underWayMillis());
     }
 
     /** The hints for one node, and their delivery. */
@@ -224,6 +243,14 @@ public final class HintedHandoff implements Hints {
                 ports.listener().hintDropped(node);
                 whenDropped.accept(node);
             }
+        }
+
+        void withdraw(Hint hint) {
+            if (hasValue(inFlight.get(hint.key()))
+                    || sent.wasNotedWithin(hint.key(), settings.retention().underWayMillis())) {
+                withdrawn.note(hint.key());
+            }
+            drop(hint);
         }
 
         private boolean isPurgeable(Hint hint) {

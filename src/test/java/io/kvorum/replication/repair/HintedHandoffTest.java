@@ -3,11 +3,15 @@ package io.kvorum.replication.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.ring.Placement;
+import io.kvorum.ring.Ring;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.ManualReplicas.Call;
 import io.kvorum.testing.RecordedEvents;
@@ -72,6 +76,28 @@ class HintedHandoffTest {
         time.advance(FIRST_WAIT);
 
         assertThat(events.all()).containsExactly("redelivered node2");
+    }
+
+    @Test
+    void hint_for_a_former_replica_delays_a_purge_until_its_last_delivery_cannot_be_in_transit() {
+        Retention retention = new Retention(100_000, 1_000, 100, 0);
+        Ring ring = new Placement(2, 8)
+                .ring(
+                        1,
+                        Topology.initial(List.of(new Member("node1", "a:1"), new Member("node3", "c:1")))
+                                .ringMembers());
+        HintedHandoff hintedHandoff = hintedHandoff(10, retention);
+        Record record = Versions.first("key", "node1@a", time.clock().wallMillis(), "v");
+        hintedHandoff.add("node2", record);
+        hintedHandoff.add("node3", record);
+        time.advance(FIRST_WAIT);
+
+        assertThat(hintedHandoff.withdrawFromFormerReplicas("key", ring)).isFalse();
+        assertThat(hintedHandoff.waiting("node2")).isZero();
+        time.advance(retention.underWayMillis());
+
+        assertThat(hintedHandoff.withdrawFromFormerReplicas("key", ring)).isTrue();
+        assertThat(hintedHandoff.waiting("node3")).isOne();
     }
 
     /** Nobody else knows that it lacks them. */

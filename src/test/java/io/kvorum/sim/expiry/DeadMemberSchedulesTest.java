@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Layout;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.ring.Ring;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
@@ -350,6 +352,69 @@ class DeadMemberSchedulesTest {
         script.ask(newcomer, new StorageMessages.Merge(List.of(late)));
 
         assertThat(script.copies(lock)).isEmpty();
+    }
+
+    @Test
+    void hint_of_a_purged_lock_does_not_reach_a_former_replica_that_regains_the_key() {
+        found("{'tombstones':{'keepSeconds':864000}}");
+        String lock = key(
+                "lock",
+                key -> replicates(dead, key)
+                        && !replicasAfterJoin(key).contains(dead.id())
+                        && replicasAfterJoin(key).contains(script.a.id()));
+        script.write(lock, "v", PurgeScript.IF_ABSENT);
+        script.pass(1);
+        Record hint = dead.held(lock);
+        script.join();
+        script.awaitCleanupReports();
+        script.cluster
+                .network()
+                .holdBy((from, call, send) -> call.path().equals("/internal/replicate")
+                        && call.address().startsWith(dead.id()));
+        script.a.process().coordinator().repair().hintedHandoff().add(dead.id(), hint);
+        purge(lock);
+
+        // The former replica receives no ranges, and the node with the hint does not learn of the departure.
+        script.cluster
+                .network()
+                .holdBy((from, call, send) ->
+                        !List.of("/internal/ping", "/internal/replicate").contains(call.path())
+                                || (from.equals(dead.id()) && call.address().startsWith(script.a.id())));
+        script.ask(dead, new CoordinatorMessages.Learn(dead.process().topology().leave(NEWCOMER)));
+        script.pass(30);
+
+        assertThat(dead.process().replicasOf(lock)).contains(dead.id());
+        assertThat(script.copies(lock)).isEmpty();
+    }
+
+    @Test
+    void member_that_gained_keys_is_asked_although_a_change_of_address_has_undone_the_departure() {
+        found("{}");
+        SimNode leaver = script.b;
+        Topology founded = script.a.process().topology();
+        Ring shrunken =
+                layout().ring().placement().ring(0, founded.leave(leaver.id()).ringMembers());
+        String gained = key(
+                "gained",
+                key -> !replicates(dead, key) && shrunken.replicas(key).nodes().contains(dead.id()));
+        SimNode unaware = script.c;
+        unaware.kill();
+        leaver.kill();
+        script.ask(script.a, new CoordinatorMessages.Leave(leaver.id(), true));
+        script.pass(5);
+        assertThat(replicates(dead, gained)).isTrue();
+        dead.kill();
+        Member member = founded.find(leaver.id()).orElseThrow();
+        Topology moved = founded.move(new Member(member.id(), "elsewhere:1")).move(member);
+
+        script.ask(script.a, new CoordinatorMessages.Learn(moved));
+        script.pass(5);
+        unaware.start();
+        script.pass(10);
+
+        assertThat(unaware.process().topology().isMember(leaver.id())).isTrue();
+        assertThat(unaware.process().coordinator().formerReplicas().holders().of(gained))
+                .contains(dead.id());
     }
 
     @Test

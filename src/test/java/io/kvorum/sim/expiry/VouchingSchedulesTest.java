@@ -123,6 +123,59 @@ class VouchingSchedulesTest {
     }
 
     @Test
+    void node_that_stops_right_after_saving_a_later_member_list_still_doubts_its_files() {
+        found("{}");
+        fifth.kill();
+        sixth.kill();
+        Map<String, byte[]> files = filesFromBeforePurge();
+        script.a.kill();
+        script.start(fifth, sixth);
+        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.pass(10);
+        script.a.restore(files, false);
+        startWithLaterListAndNoVoucher();
+        script.a.losePower();
+
+        Stream.of(fifth, sixth).forEach(skipped -> script.cut(script.a, skipped, false));
+        script.a.start();
+        script.pass(5);
+
+        assertThat(refusal(script.a)).as("the refusal to serve its old files").isNotNull();
+        script.cluster.network().healAll();
+        script.start();
+        script.pass(15);
+        assertThat(script.copies(key)).isEmpty();
+    }
+
+    @Test
+    void doubt_that_was_saved_with_a_later_member_list_ends_when_the_members_vouch() {
+        found("{}");
+        script.a.kill();
+        script.ask(script.b, new CoordinatorMessages.Leave(fourth.id(), true));
+        script.pass(10);
+        startWithLaterListAndNoVoucher();
+        script.cluster.network().healAll();
+        script.start();
+        long checks = script.cluster.coverage().times("old files checked");
+
+        script.a.losePower();
+        script.start(script.a);
+
+        assertThat(script.cluster.coverage().times("old files checked")).isEqualTo(checks);
+    }
+
+    private void startWithLaterListAndNoVoucher() {
+        script.cluster.running().forEach(other -> script.cut(script.a, other, true));
+        script.a.start();
+        script.within(30, "the start", script.a::isUp);
+        assertThat(script.ask(
+                                script.a,
+                                new CoordinatorMessages.Learn(script.b.process().topology()))
+                        .cause())
+                .isNull();
+    }
+
+    @Test
     void check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted() {
         found("{}");
         sixth.kill();
