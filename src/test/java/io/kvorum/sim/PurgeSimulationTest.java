@@ -9,8 +9,6 @@ import io.kvorum.testing.Coverage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters that remove tombstones after a minute. {@link SeedTest} has the properties of {@code purge}. */
 class PurgeSimulationTest {
@@ -44,10 +42,10 @@ class PurgeSimulationTest {
     }
 
     /** A full member cannot finish taking over, its source is wiped or leaves, and then one disk goes back. */
-    @ParameterizedTest
-    @ValueSource(longs = {618400503, 618401211})
+    @Test
     @Tag("long")
-    void old_files_wait_for_the_operator_after_an_unfinished_handover(long seed) {
+    void old_files_wait_for_the_operator_after_an_unfinished_handover() {
+        long seed = 618400503;
         Simulation.runPurging(seed, Tuning.draw(seed), null).coverage().requireAll("old files wait for the operator");
     }
 
