@@ -30,6 +30,10 @@ final class ReservedPurgeMutants {
                     .in("replication/purge/PurgeAnswers.java", "unanswered.addAll(items);", "")
                     .in("replication/members/KeyHolders.java", "!nodes.isEmpty() &&", "nodes.size() < 0 &&")
                     .in("replication/members/KeyHolders.java", "at + 1 < Vouchers.needed(listSizes[at])", "true")
+                    .in(
+                            "replication/quarantine/IncarnationAdvance.java",
+                            "isWitnessed(holders) ? purge",
+                            "true ? purge")
                     .caughtByTest(
                             SCHEDULES + "key_stays_while_a_member_is_silent_that_may_hold_a_write_of_unknown_outcome",
                             "the silent member must hold a value"),
