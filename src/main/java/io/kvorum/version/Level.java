@@ -14,7 +14,8 @@ public enum Level {
     LISTS_AND_EXPIRY(3, "keys can be listed in order, values can expire, and JSON documents can be stored"),
     CONDITIONAL_WRITES(4, "conditional writes and linearizable reads are available"),
     PROMISE_FLOOR(5, "deleted and expired keys are purged sooner if they were used in conditional writes"),
-    RETRYABLE_WRITES(6, "writes can have an ID, which makes them safe to retry");
+    RETRYABLE_WRITES(6, "writes can have an ID, which makes them safe to retry"),
+    IDS_AT_EVERY_NODE(7, "any replica can run a conditional write without forwarding it");
 
     private final int number;
     private final String added;
