@@ -123,6 +123,13 @@ public final class History {
             }
         }
 
+        /** The client heard no outcome. If the write is applied, its timestamp is no later than this. */
+        public void unknown(long latestMillis) {
+            synchronized (History.this) {
+                operation.latestMillis = latestMillis;
+            }
+        }
+
         /** The client was told that nothing was applied anywhere. */
         public void notApplied() {
             synchronized (History.this) {
@@ -230,7 +237,7 @@ public final class History {
     /**
      * A node is short of space, so the deletes until now may be purged at any time. For real processes, whose purges nobody reports.
      *
-     * @param nowMillis the latest timestamp that a delete of unknown outcome can have
+     * @param nowMillis the latest timestamp that a delete in progress can have
      */
     public synchronized void deletesMayBePurged(long nowMillis) {
         keys.values().forEach(key -> key.deletesMayBePurged(nowMillis));

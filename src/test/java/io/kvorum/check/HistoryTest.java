@@ -84,6 +84,19 @@ class HistoryTest {
     }
 
     @Test
+    void early_purge_of_a_delete_of_unknown_outcome_excuses_no_later_write() {
+        put(lww, "one", NOTHING, clock(1, 0), 10);
+        lww.write("k", null, NOTHING, 2).unknown(20);
+        lww.deletesMayBePurged(1_000);
+        read(lww, Seen.NOTHING);
+        lww.verify();
+        put(lww, "two", NOTHING, clock(0, 1), 30);
+        lww.deletesMayBePurged(1_000);
+        read(lww, Seen.NOTHING);
+        assertBroken(lww, Promise.READS_SEE_ACKNOWLEDGED_WRITES);
+    }
+
+    @Test
     void read_that_knows_nothing_of_an_acknowledged_write_is_wrong() {
         put(lww, "one", NOTHING, clock(1, 0), 10);
         read(lww, Seen.NOTHING);

@@ -221,7 +221,9 @@ final class KeyHistory {
     void deletesMayBePurged(long nowMillis) {
         for (Operation delete : operations) {
             if (delete.value == null && delete.outcome != Operation.Outcome.NOT_APPLIED) {
-                purge(delete.timestamp == null ? nowMillis : delete.timestamp.millis(), false);
+                purge(
+                        delete.timestamp == null ? Math.min(nowMillis, delete.latestMillis) : delete.timestamp.millis(),
+                        false);
                 mayLoseTombstone = true;
             }
         }

@@ -29,6 +29,9 @@ final class Operation {
 
     boolean mayBeRepeated;
 
+    /** The latest timestamp that the write can have, if its client heard no outcome. */
+    long latestMillis = Long.MAX_VALUE;
+
     Outcome outcome = Outcome.OPEN;
     /** All that follows is known once it was acknowledged. */
     VectorClock clock;

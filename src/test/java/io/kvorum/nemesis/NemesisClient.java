@@ -111,6 +111,8 @@ final class NemesisClient {
                     true);
         } else if (result == Result.NOT_SENT || result == Result.REFUSED) {
             write.notApplied();
+        } else {
+            write.unknown(System.currentTimeMillis() + cluster.settings().latestWriteMillis());
         }
         return result;
     }

@@ -29,6 +29,11 @@ record NemesisSettings(int nodes, ConflictPolicy policy, RepairMode repair, int 
         return 2 * timeoutMillis + IDLE_TIMEOUT_MILLIS;
     }
 
+    /** How far a write's timestamp can be after its client gave up: the longest pause, then a node's wait, on a fast clock. */
+    int latestWriteMillis() {
+        return 3 * longestTimeoutMillis() + MAX_SKEW_MILLIS;
+    }
+
     /** Small segments and frequent snapshots, so that every fault meets them. */
     List<String> flags() {
         return List.of(
