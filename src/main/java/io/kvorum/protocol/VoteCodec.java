@@ -12,6 +12,7 @@ import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.PaxosMessage.Prepare;
 import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
+import io.kvorum.paxos.PaxosMessage.PrepareInTurn;
 import io.kvorum.paxos.PaxosMessage.Proposal;
 import io.kvorum.paxos.Vote;
 import io.kvorum.request.RequestRules;
@@ -34,7 +35,7 @@ import java.util.Optional;
  * The wire format of Paxos messages and votes. Each has two lines: a head, and a record or {@code null}.
  *
  * <pre>{"list":"…","key":"hello"}                                   Read
- * {"list":"…","key":"hello","promise":"1763846033123.00000"}   Prepare; "turn" from earlier builds is ignored
+ * {"list":"…","key":"hello","promise":"1763846033123.00000"}   Prepare; with "turn":"borrow", PrepareInTurn
  * {"list":"…"}                                                 Accept, with the record
  * {"list":"…","afterValue":"1763846033120.00000"}              PrepareAndAccept, see {@link Base}; or "afterNone"
  *
@@ -93,6 +94,8 @@ public final class VoteCodec {
                 addBase(body, combined.base());
             } else if (message instanceof PaxosMessage.Probe) {
                 addBase(body, Base.NONE);
+            } else if (message instanceof PrepareInTurn) {
+                add(body, "\",\"turn\":\"borrow");
             }
             if (message instanceof Proposal proposal) {
                 add(body, "\"}\n");
@@ -100,11 +103,12 @@ public final class VoteCodec {
             } else {
                 add(body, "\",\"key\":\"");
                 body.writeBytes(JsonStringEncoder.getInstance().quoteAsUTF8(message.key()));
-                add(
-                        body,
-                        message instanceof Prepare prepare
-                                ? "\",\"promise\":\"" + prepare.ballot() + "\"}\n"
-                                : "\"}\n");
+                if (message instanceof Prepare prepare) {
+                    add(body, "\",\"promise\":\"" + prepare.ballot());
+                } else if (message instanceof PrepareInTurn prepare) {
+                    add(body, "\",\"promise\":\"" + prepare.ballot());
+                }
+                add(body, "\"}\n");
                 body.writeBytes(NULL);
             }
         }
@@ -141,9 +145,11 @@ public final class VoteCodec {
         require(list != null, "\"list\" is missing");
         if (record == null) {
             String key = rules.key(head.text("key"));
-            return head.has("promise")
-                    ? new Prepare(list, key, HybridTimestamp.parse(head.text("promise")))
-                    : new PaxosMessage.Read(list, key);
+            if (!head.has("promise")) {
+                return new PaxosMessage.Read(list, key);
+            }
+            HybridTimestamp ballot = HybridTimestamp.parse(head.text("promise"));
+            return head.has("turn") ? new PrepareInTurn(list, key, ballot) : new Prepare(list, key, ballot);
         }
         rules.key(record.key());
         Versioned written = record.versioned();

@@ -38,9 +38,6 @@ class Level4FormsTest {
     private static final Release RELEASE = Release.VERSION_0_2;
     private static final RequestRules RULES = ConfiguredRules.of(KvorumConfig.defaults());
 
-    /** This member of a prepare is still read, but no longer written. */
-    private static final String BORROWED_TURN = "\"turn\":\"borrow\",";
-
     private static Stream<Arguments> forms() {
         return Forms.of(RELEASE);
     }
@@ -51,7 +48,7 @@ class Level4FormsTest {
             throws MalformedRecordException {
         assertThat(writtenAgain(heading.substring(0, heading.indexOf(':')), text)
                         .strip())
-                .isEqualTo(text.replace(BORROWED_TURN, ""));
+                .isEqualTo(text);
     }
 
     static String writtenAgain(String form, String text) throws MalformedRecordException {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NeedsPosix
 class MixedClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int RACES = 30;
+    private static final int RACES = 100;
 
     @TempDir
     private Path directory;

@@ -12,8 +12,8 @@ import java.util.Map;
  * proposal has arrived. Used on the coordinator's loop.
  */
 final class LentTurns {
-    /** The other node may freeze, or may have given up its wait. */
-    private static final long MAX_MILLIS = 100;
+    /** Long enough for a round on a busy disk. A limit is needed because the other node may freeze, or give up. */
+    private static final long MAX_MILLIS = 1_000;
 
     private final KeyQueues queues;
     private final Scheduler scheduler;

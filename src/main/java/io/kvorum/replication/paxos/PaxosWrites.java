@@ -13,6 +13,7 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
@@ -62,24 +63,30 @@ final class PaxosWrites {
         // A forwarded write may have its id from the node that forwarded it, and a client that cannot repeat it.
         boolean isRepeatable = hasId && !request.forwarded();
         int place = replicas.nodes().indexOf(context.settings().self());
-        // A replica that is still receiving the key may be unable to finish a round, so the forwarder should try the
-        // next.
-        KvorumException receiving = context.members().readGate().refusal(request.key());
+        // A replica that is still receiving the key may be unable to finish a round, so another should run it.
+        KvorumException receiving =
+                request.forwarded() ? context.members().readGate().refusal(request.key()) : null;
         List<String> behind =
                 replicas.nodes().subList(place + 1, replicas.nodes().size());
-        if (request.forwarded() && receiving != null && !responsive(behind).isEmpty()) {
+        if (receiving != null && !responsive(behind).isEmpty()) {
             return Future.failedFuture(receiving);
         }
         if (request.forwarded() || place < 0 || replicas.nodes().size() == 1) {
             return writeHere(request, isRepeatable);
         }
-        // Until all members know ids, every write goes to the home, because being preempted could make its outcome
-        // unknown.
-        boolean staysHere = !busyKeys.contains(request.key()) && (hasId || forwarder.canGiveIds());
+        boolean staysHere = !busyKeys.contains(request.key()) && (hasId || allNodesGiveIds());
         List<String> ahead = staysHere ? List.of() : responsive(replicas.nodes().subList(0, place));
         return hasId && ahead.isEmpty()
                 ? writeHere(request, isRepeatable)
                 : forwarder.forwardOrRun(request, ahead, attempt -> writeHere(attempt, isRepeatable));
+    }
+
+    /**
+     * Nodes of 0.5.0 and earlier run writes without ids, whose outcome becomes unknown if another round preempts them.
+     * So while a member may be that old, writes that come without an id all queue at the home, as its own do.
+     */
+    private boolean allNodesGiveIds() {
+        return forwarder.canGiveIds() && context.members().levels().isReached(Level.IDS_AT_EVERY_NODE);
     }
 
     private List<String> responsive(List<String> nodes) {

@@ -2,7 +2,6 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
@@ -24,7 +23,6 @@ import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -207,17 +205,6 @@ class FrozenNodeSchedulesTest {
         assertThat(script.attemptAsClient(b, Asked.add(1), id).answerWithin(250).value())
                 .isEqualTo("11");
         assertThat(valueAfterThaw()).isEqualTo("11");
-    }
-
-    @Test
-    void home_holds_its_rounds_back_for_an_older_node_but_not_for_long() {
-        long deadline = a.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        script.answer(a, new CoordinatorMessages.BorrowTurn(Script.KEY, deadline));
-
-        Pending add = begin(a, Asked.add(1));
-
-        assertThat(add.isAnswered()).isFalse();
-        assertThat(add.answerWithin(SOON_MILLIS).value()).isEqualTo("1");
     }
 
     @Test

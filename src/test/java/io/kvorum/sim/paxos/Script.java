@@ -21,6 +21,7 @@ import io.kvorum.sim.faults.FaultPlayer;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -137,6 +138,11 @@ public final class Script {
     }
 
     Script(Tuning tuning) {
+        this(tuning, "{}");
+    }
+
+    /** Starts the nodes with these further settings, in JSON. */
+    Script(Tuning tuning, String settings) {
         cluster = new SimCluster(
                 SimSettings.of(NODES).purging(),
                 Collections.nCopies(NODES, SimBuild.TODAY),
@@ -145,6 +151,7 @@ public final class Script {
         cluster.tune(tuning);
         client = new RegisterClient(cluster, new Random(1));
         cluster.network().holdBy(this::holds);
+        cluster.nodes().forEach(node -> node.configure(node.config().with(new JsonObject(settings))));
         cluster.nodes().forEach(SimNode::start);
         until("all nodes vote", () -> cluster.nodes().stream().allMatch(SimNode::votes));
         replicas = cluster.replicas(cluster.nodes().get(0).process().topology(), KEY);

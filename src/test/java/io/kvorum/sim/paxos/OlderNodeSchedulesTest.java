@@ -1,0 +1,62 @@
+package io.kvorum.sim.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.check.Asked;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.paxos.PaxosMessage;
+import io.kvorum.paxos.Vote;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.paxos.Script.Calls;
+import io.kvorum.sim.paxos.Script.Hold;
+import io.kvorum.sim.paxos.Script.Pending;
+import io.kvorum.version.HybridTimestamp;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** No round may preempt one of a node of 0.5.0, whose write has no id. The test sends that node's messages. All times are simulated. */
+@Tag("long")
+class OlderNodeSchedulesTest {
+    private final Script script = new Script(Tuning.NONE, "{\"cluster\":{\"maxLevel\":6}}");
+    private final SimNode home = script.replica(0);
+    private final SimNode b = script.replica(1);
+
+    @Test
+    void replica_forwards_the_write_of_an_idle_key_to_the_home() {
+        Hold ownRounds = script.hold(Calls.VOTES, b, home, script.replica(2));
+
+        Pending add = script.beginAsClient(b, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
+
+        assertThat(ownRounds.isEmpty()).isTrue();
+        assertThat(add.answer().value()).isEqualTo("1");
+    }
+
+    @Test
+    void home_sends_an_older_node_to_the_queue_of_the_key() {
+        PaxosMessage prepare =
+                new PaxosMessage.PrepareInTurn("", Script.KEY, HybridTimestamp.ofMillis(script.nowMillis()));
+
+        List<Vote> votes = script.answer(home, new CoordinatorMessages.CastVotes(List.of(prepare)));
+
+        assertThat(votes).singleElement().isInstanceOfSatisfying(Vote.Failed.class, failed -> assertThat(
+                        failed.cause().code())
+                .isEqualTo(FailureCode.OVERLOADED));
+    }
+
+    @Test
+    void home_holds_its_rounds_back_for_a_slow_older_node_but_fails_no_call_if_it_freezes() {
+        long deadline = home.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        script.answer(home, new CoordinatorMessages.BorrowTurn(Script.KEY, deadline));
+
+        Pending add = script.beginAsClient(home, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
+        script.pass(900);
+
+        assertThat(add.isAnswered()).isFalse();
+        assertThat(add.answerWithin(160).value()).isEqualTo("1");
+    }
+}
