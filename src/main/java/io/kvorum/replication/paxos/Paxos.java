@@ -167,7 +167,8 @@ public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListene
         messages.forEach(busyKeys::heard);
         return messageHandler.handle(messages).onSuccess(votes -> {
             for (int i = 0; i < votes.size(); i++) {
-                if (votes.get(i) instanceof Vote.Accepted) {
+                // A proposer that was rejected tries again in the same turn.
+                if (messages.get(i) instanceof PaxosMessage.Proposal && !(votes.get(i) instanceof Vote.Rejected)) {
                     lentTurns.takeBack(messages.get(i).key());
                 }
             }

@@ -14,6 +14,7 @@ import io.kvorum.sim.paxos.Script.Calls;
 import io.kvorum.sim.paxos.Script.Hold;
 import io.kvorum.sim.paxos.Script.Pending;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Record;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -49,9 +50,25 @@ class OlderNodeSchedulesTest {
     }
 
     @Test
-    void home_holds_its_rounds_back_for_a_slow_older_node_but_fails_no_call_if_it_freezes() {
+    void proposal_ends_the_turn_of_an_older_node_even_if_the_home_cannot_vote_on_it() {
+        script.call(home, Asked.add(1));
+        lendTurn();
+        Pending add = script.beginAsClient(home, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
+
+        PaxosMessage accept = new PaxosMessage.Accept("of another list", Record.of(Script.KEY, script.held(home)));
+        script.answer(home, new CoordinatorMessages.CastVotes(List.of(accept)));
+
+        assertThat(add.answerWithin(50).value()).isEqualTo("2");
+    }
+
+    private void lendTurn() {
         long deadline = home.clock().nanoTime() + TimeUnit.SECONDS.toNanos(1);
         script.answer(home, new CoordinatorMessages.BorrowTurn(Script.KEY, deadline));
+    }
+
+    @Test
+    void home_holds_its_rounds_back_for_a_slow_older_node_but_fails_no_call_if_it_freezes() {
+        lendTurn();
 
         Pending add = script.beginAsClient(home, Asked.add(1), SimSettings.TIMEOUT_MILLIS);
         script.pass(900);
