@@ -64,10 +64,6 @@ public final class Forwarder {
         this.suspicion = new PeerSuspicion(ports);
     }
 
-    public boolean canGiveIds() {
-        return canGiveIds.getAsBoolean();
-    }
-
     /**
      * Forwards a write that this node cannot coordinate.
      *
@@ -113,7 +109,7 @@ public final class Forwarder {
             this.last = refusal;
             this.timeoutMillis = ports.millisUntil(request.deadlineNanos());
             this.needsPaxos = here.isPresent() || request.needsPaxos();
-            if (!request.options().says(RequestFields.ID) && (needsPaxos || retryWrites) && canGiveIds()) {
+            if (!request.options().says(RequestFields.ID) && (needsPaxos || retryWrites) && canGiveIds.getAsBoolean()) {
                 ids.hear(ports.clock().fastestMillis(), ports.clock().nanoTime());
                 own = ids.begin(request.key(), WriteKind.of(request, needsPaxos));
                 answer.future().onComplete(ended -> own.end());

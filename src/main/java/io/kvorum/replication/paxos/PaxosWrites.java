@@ -86,7 +86,7 @@ final class PaxosWrites {
      * So while a member may be that old, writes that come without an id all queue at the home, as its own do.
      */
     private boolean allNodesGiveIds() {
-        return forwarder.canGiveIds() && context.members().levels().isReached(Level.IDS_AT_EVERY_NODE);
+        return context.members().levels().isReached(Level.IDS_AT_EVERY_NODE);
     }
 
     private List<String> responsive(List<String> nodes) {
