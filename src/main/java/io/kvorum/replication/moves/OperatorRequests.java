@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Handles an operator's layout requests, one at a time. It has the voters elect the requested change, and responds once
@@ -67,7 +68,7 @@ final class OperatorRequests {
         Topology applied = withApplicants(topology, returning);
         LayoutChange all =
                 isCompatible(applied, request, change) ? outstanding(applied).and(change) : change;
-        List<Member> joining = newcomers(applied, all);
+        List<Member> joining = newcomers(applied, all, ports::reachable);
         LayoutChange planned = all.quorum() == null && takesNewcomersQuorum
                 ? all.withQuorum(MovePlanner.newcomersQuorum(applied, joining, present))
                 : all;
@@ -94,10 +95,10 @@ final class OperatorRequests {
     }
 
     /** The joining nodes that a move for this change would add. */
-    private List<Member> newcomers(Topology topology, LayoutChange change) {
+    private static List<Member> newcomers(Topology topology, LayoutChange change, Predicate<String> responds) {
         return topology.joining().stream()
                 .filter(node -> change.joining().contains(node.id())
-                        || (!change.leaving().contains(node.id()) && ports.reachable(node.id())))
+                        || (!change.leaving().contains(node.id()) && responds.test(node.id())))
                 .toList();
     }
 
@@ -136,19 +137,42 @@ final class OperatorRequests {
             return membership.leave(id);
         }
         LayoutChange change = LayoutChange.removing(List.of(id));
-        return fit.plan(MovePlanner.move(topology, change, List.of(), present)).compose(alone -> {
-            Move move = Departure.needsMove(id, topology, alone) ? moveWithOutstanding(id, topology, alone) : null;
-            return (move == null ? Future.succeededFuture(alone) : fit.plan(move)).compose(plan -> {
-                if (move != null) {
-                    requireNoWait(id, plan);
-                }
-                boolean moves = move != null && Departure.canMove(id, plan);
-                requireRoom(id, moves ? plan : alone);
-                return moves
-                        ? elect(current -> successor(current, LayoutRequest.NONE, change), deadlineNanos)
-                        : membership.leave(id).mapEmpty();
-            });
+        return fit.plan(MovePlanner.move(topology, change, List.of(), present))
+                .compose(alone -> Departure.needsMove(id, topology, alone)
+                        ? leaveByMoveIfPossible(id, topology, alone, ports::reachable, deadlineNanos)
+                        : leaveImmediately(id, alone));
+    }
+
+    /**
+     * @param alone the plan of a move that only removes the leaver
+     * @param responds whether a joining node that no operator has named is to be part of the move
+     */
+    private Future<Void> leaveByMoveIfPossible(
+            String id, Topology topology, MovePlan alone, Predicate<String> responds, long deadlineNanos) {
+        Move move = moveWithOutstanding(id, topology, alone, responds);
+        if (move == null) {
+            return leaveImmediately(id, alone);
+        }
+        return fit.plan(move).compose(plan -> {
+            List<String> silent = plan.silent();
+            if (silent.stream().anyMatch(node -> topology.isJoining(node) && responds.test(node))) {
+                // A newcomer that is still starting reports no status. The move does not depend on it.
+                return leaveByMoveIfPossible(
+                        id, topology, alone, responds.and(node -> !silent.contains(node)), deadlineNanos);
+            }
+            requireNoWait(id, plan);
+            if (!Departure.canMove(id, plan)) {
+                return leaveImmediately(id, alone);
+            }
+            requireRoom(id, plan);
+            LayoutChange change = LayoutChange.removing(List.of(id));
+            return elect(current -> successor(current, LayoutRequest.NONE, change), deadlineNanos);
         });
+    }
+
+    private Future<Void> leaveImmediately(String id, MovePlan alone) {
+        requireRoom(id, alone);
+        return membership.leave(id).mapEmpty();
     }
 
     /**
@@ -157,7 +181,7 @@ final class OperatorRequests {
      * @throws KvorumException MEMBER_CONFLICT if the leaver is running, and its removal would leave those requests
      *     waiting for ever
      */
-    private Move moveWithOutstanding(String leaver, Topology topology, MovePlan alone) {
+    private Move moveWithOutstanding(String leaver, Topology topology, MovePlan alone, Predicate<String> responds) {
         LayoutChange change = LayoutChange.removing(List.of(leaver));
         if (!isCompatible(topology, LayoutRequest.NONE, change)) {
             return null;
@@ -167,7 +191,7 @@ final class OperatorRequests {
             return MovePlanner.move(
                     withAssumedZones(topology, topology),
                     all,
-                    newcomers(topology, all),
+                    newcomers(topology, all, responds),
                     membership.layout().spec());
         } catch (KvorumException impossible) {
             if (outstanding(topology).equals(LayoutChange.NONE)

@@ -101,6 +101,21 @@ class AbsentMemberSchedulesTest {
     }
 
     @Test
+    void dead_member_leaves_by_a_move_although_a_newcomer_does_not_report_its_status_yet() {
+        MoveScript script = MoveScript.of(5);
+        MoveTraffic traffic = trafficBeside(script, 5);
+        script.drop(".>6 status");
+        script.start(6);
+        script.until("the zone", () -> !script.topology(1).attributesOf("node6").isEmpty());
+
+        assertThat(leave(script, 5)).isEqualTo("ok");
+
+        assertThat(script.topology(1).isMember("node5")).as("until the switch").isTrue();
+        script.drop("");
+        traffic.assertNothingFailedAmong(1, 2, 3, 4, 6);
+    }
+
+    @Test
     void requests_during_a_move_run_after_it_unless_they_contradict_an_earlier_one() {
         MoveScript script = MoveScript.of(6);
         MoveTraffic traffic = new MoveTraffic(script);
