@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>If no request is in flight, a call is sent at once, as a request of its own.
  *   <li>While two or more calls are in flight, further calls are queued until those have ended, a batch is full, or 10
- *       ms have passed. They wait longer only when all connections are in use. See also {@link Linger} and
+ *       to 50 ms have passed ({@link QueueingDelay}). They wait longer only when all connections are in use. See also {@link Linger} and
  *       {@link #ENOUGH_READS}.
  *   <li>Calls are sent in the order in which they were made. A batch contains each key once, because a node runs the
  *       items for one key in sequence, and each would wait for the disk. Identical reads share an item.
@@ -52,9 +52,6 @@ final class Outbox {
      */
     static final int BUSY = 2;
 
-    /** After this time the requests in flight count as slow, and queued calls stop waiting for them. */
-    private static final long LINGER_MILLIS = 10;
-
     /**
      * How long to wait before probing an endpoint again that does not support batches. It may have been upgraded by
      * then.
@@ -66,6 +63,7 @@ final class Outbox {
     private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
+    private final QueueingDelay queueing = new QueueingDelay();
 
     /** The requests in flight, each with its calls. */
     private final Set<List<Call>> underWay = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -156,14 +154,16 @@ final class Outbox {
     }
 
     private boolean hasEnoughReads(Call last) {
-        return waiting.size() == ENOUGH_READS
-                && awaitedCalls <= ENOUGH_READS
-                && last.request().operation() == Operation.GET;
+        return waiting.size() == ENOUGH_READS && awaitedCalls <= ENOUGH_READS && isRead(last);
+    }
+
+    private static boolean isRead(Call call) {
+        return call.request().operation() == Operation.GET;
     }
 
     private void linger() {
         if (lingerTimer == null) {
-            lingerTimer = scheduler.after(LINGER_MILLIS, () -> {
+            lingerTimer = scheduler.after(queueing.lingerMillis(), () -> {
                 lingerTimer = null;
                 awaited.clear();
                 awaitedCalls = 0;
@@ -241,8 +241,10 @@ final class Outbox {
         if (awaited.remove(calls)) {
             awaitedCalls -= calls.size();
         }
+        long tookNanos = HttpTransport.nanoTime() - leftNanos;
         if (calls.size() > 1) {
-            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
+            queueing.record(calls.stream().allMatch(Outbox::isRead), tookNanos);
+            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(tookNanos));
         }
         if (!waiting.isEmpty()) {
             flushSoon();
