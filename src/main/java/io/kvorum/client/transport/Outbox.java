@@ -241,10 +241,8 @@ final class Outbox {
         if (awaited.remove(calls)) {
             awaitedCalls -= calls.size();
         }
-        long tookNanos = HttpTransport.nanoTime() - leftNanos;
         if (calls.size() > 1) {
-            queueing.record(calls.stream().allMatch(Outbox::isRead), tookNanos);
-            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(tookNanos));
+            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
         }
         if (!waiting.isEmpty()) {
             flushSoon();
@@ -276,7 +274,13 @@ final class Outbox {
     }
 
     private Future<?> send(List<Call> calls) {
-        return new SharedBatch(transport, endpoint, calls).send().onSuccess(end -> {
+        SharedBatch batch = new SharedBatch(transport, endpoint, calls);
+        long leftNanos = HttpTransport.nanoTime();
+        return batch.send().onSuccess(end -> {
+            // A batch that failed at once would make a distant endpoint look saturated ever after.
+            if (batch.hasResults()) {
+                queueing.record(calls.stream().allMatch(Outbox::isRead), HttpTransport.nanoTime() - leftNanos);
+            }
             if (end != SharedBatch.End.DONE) {
                 takesBatches = false;
                 nextProbeNanos = HttpTransport.nanoTime() + PROBE_NANOS;

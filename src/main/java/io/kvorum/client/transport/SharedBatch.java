@@ -112,6 +112,11 @@ final class SharedBatch {
                 });
     }
 
+    /** Whether the node has returned the result of at least one item. */
+    boolean hasResults() {
+        return results > 0;
+    }
+
     private Future<Void> sendOn(HttpClientRequest request) {
         Map<String, List<Outbox.Call>> byKey = new LinkedHashMap<>();
         int bytes = 0;
