@@ -12,6 +12,7 @@ import io.kvorum.sim.runtime.SimClock;
 import io.kvorum.sim.watch.WatchedWrites.Write;
 import io.kvorum.storage.journal.KeyFilter;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
@@ -224,7 +225,13 @@ public final class MirrorJudge {
     private boolean replaces(Versioned state, Write write) {
         Versioned both = write.state.merge(state, cluster.settings().policy());
         return write.state.values().stream()
-                .anyMatch(value -> WatchedWrites.numberOf(value) == write.number && both.hasReplaced(value.dot()));
+                .filter(value -> WatchedWrites.numberOf(value) == write.number)
+                .anyMatch(value -> both.hasReplaced(value.dot()) || hasLostTie(value, state));
+    }
+
+    /** A repeat that finds another write with its own timestamp is not stored, and is reported as replaced at once. */
+    private static boolean hasLostTie(Sibling reported, Versioned other) {
+        return reported.dot().equals(Dot.NONE) && reported.timestamp().equals(other.maxTimestamp());
     }
 
     private static boolean lasts(Write write) {
