@@ -58,6 +58,23 @@ class MoveSimulationTest {
         Simulation.runMoving(seed, Tuning.NONE, null).coverage().requireAll("move switched");
     }
 
+    /** The newcomer counts as reachable when the leave is planned, and as down once it has refused to report. */
+    @Tag("long")
+    @Test
+    void members_of_a_dead_zone_leave_by_a_move_while_a_newcomer_is_starting() {
+        Simulation.runMoving(931000170L, Tuning.draw(931000170L), null)
+                .coverage()
+                .requireAll("dead members replaced");
+    }
+
+    @Tag("long")
+    @Test
+    void follower_may_lack_a_repeat_that_lost_a_tie_of_timestamps() {
+        Simulation.runMoving(931000199L, Tuning.draw(931000199L), null)
+                .coverage()
+                .requireAll("final mirror judged");
+    }
+
     /** A follower changes nodes, and hears a value again with the timestamp of an earlier round. */
     @Tag("long")
     @Test

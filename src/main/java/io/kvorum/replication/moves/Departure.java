@@ -4,6 +4,9 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.moves.MovePlan.NodePlan;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides whether a member that an operator removes leaves by a move, or immediately. Pure logic. */
@@ -45,6 +48,16 @@ final class Departure {
         return isInService && !canMove(leaver, plan) && !plan.hasBlockedVoter() && plan.canDoWithout(plan.silent())
                 ? busy
                 : List.of();
+    }
+
+    /**
+     * The nodes that answer other calls, and whose missing status alone makes the move look impossible; empty if there
+     * are none.
+     */
+    static List<String> worthAskingAgain(String leaver, MovePlan plan, Predicate<String> reachable) {
+        Map<Boolean, List<String>> isSlow = plan.silent().stream()
+                .collect(Collectors.partitioningBy(node -> !node.equals(leaver) && reachable.test(node)));
+        return !plan.canDoWithout(plan.silent()) && plan.canDoWithout(isSlow.get(false)) ? isSlow.get(true) : List.of();
     }
 
     /** The members that respond, but do not serve all their keys yet. */

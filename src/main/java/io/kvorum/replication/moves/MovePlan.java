@@ -139,9 +139,10 @@ public record MovePlan(Layout from, Layout to, List<NodePlan> nodes) {
                         && MoveQuorums.canMoveTo(to, absent));
     }
 
-    /** Whether a node reports that the voter list cannot follow the members without an operator's help. */
+    /** Whether a member reports that the voter list cannot follow the members without an operator's help. */
     boolean hasBlockedVoter() {
         return nodes.stream()
+                .filter(node -> from.ring().members().contains(node.id()))
                 .map(node -> node.status().voting())
                 .anyMatch(voting -> voting != null && VotingStatus.WAITING.equals(voting.state()));
     }

@@ -139,26 +139,36 @@ final class OperatorRequests {
         LayoutChange change = LayoutChange.removing(List.of(id));
         return fit.plan(MovePlanner.move(topology, change, List.of(), present))
                 .compose(alone -> Departure.needsMove(id, topology, alone)
-                        ? leaveByMoveIfPossible(id, topology, alone, ports::reachable, deadlineNanos)
+                        ? leaveByMoveIfPossible(id, topology, alone, reachableNewcomers(topology), deadlineNanos)
                         : leaveImmediately(id, alone));
     }
 
+    private List<String> reachableNewcomers(Topology topology) {
+        return topology.joining().stream()
+                .map(Member::id)
+                .filter(ports::reachable)
+                .toList();
+    }
+
     /**
+     * Plans the leave together with the outstanding changes, and requests that move if it can finish.
+     *
      * @param alone the plan of a move that only removes the leaver
-     * @param responds whether a joining node that no operator has named is to be part of the move
+     * @param newcomers the joining nodes that the plan includes even if no operator has named them
      */
     private Future<Void> leaveByMoveIfPossible(
-            String id, Topology topology, MovePlan alone, Predicate<String> responds, long deadlineNanos) {
-        Move move = moveWithOutstanding(id, topology, alone, responds);
+            String id, Topology topology, MovePlan alone, List<String> newcomers, long deadlineNanos) {
+        Move move = moveWithOutstanding(id, topology, alone, newcomers::contains);
         if (move == null) {
             return leaveImmediately(id, alone);
         }
         return fit.plan(move).compose(plan -> {
             List<String> silent = plan.silent();
-            if (silent.stream().anyMatch(node -> topology.isJoining(node) && responds.test(node))) {
-                // A newcomer that is still starting reports no status. The move does not depend on it.
-                return leaveByMoveIfPossible(
-                        id, topology, alone, responds.and(node -> !silent.contains(node)), deadlineNanos);
+            List<String> reported =
+                    newcomers.stream().filter(node -> !silent.contains(node)).toList();
+            if (reported.size() < newcomers.size()) {
+                // A newcomer that is still starting reports no status, which must not make the leave immediate.
+                return leaveByMoveIfPossible(id, topology, alone, reported, deadlineNanos);
             }
             requireNoWait(id, plan);
             if (!Departure.canMove(id, plan)) {
@@ -205,7 +215,14 @@ final class OperatorRequests {
     }
 
     /** Refuses an immediate removal, which could fail requests, if a move will be possible shortly. */
-    private static void requireNoWait(String leaver, MovePlan plan) {
+    private void requireNoWait(String leaver, MovePlan plan) {
+        List<String> slow = Departure.worthAskingAgain(leaver, plan, ports::reachable);
+        if (!slow.isEmpty()) {
+            throw refusalToRemove(
+                    leaver,
+                    "Removing " + leaver + " now could fail requests, because the status of " + NodeNames.format(slow)
+                            + " did not arrive in time. Try again");
+        }
         List<String> receiving = Departure.worthWaitingFor(leaver, plan);
         if (!receiving.isEmpty()) {
             throw refusalToRemove(

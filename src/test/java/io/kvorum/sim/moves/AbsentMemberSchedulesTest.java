@@ -116,6 +116,20 @@ class AbsentMemberSchedulesTest {
     }
 
     @Test
+    void leave_beside_a_dead_member_is_refused_while_the_status_of_a_running_one_is_missing() {
+        MoveScript script = MoveScript.of(5);
+        MoveTraffic traffic = trafficBeside(script, 5);
+        script.drop("1>3 status");
+
+        assertThat(leave(script, 4)).startsWith("member_conflict").contains("the status of node3", "--force");
+
+        script.drop("");
+        assertThat(leave(script, 4)).isEqualTo("ok");
+        awaitSwitchTo(script, 1, 2, 3, 5);
+        traffic.assertNothingFailed();
+    }
+
+    @Test
     void requests_during_a_move_run_after_it_unless_they_contradict_an_earlier_one() {
         MoveScript script = MoveScript.of(6);
         MoveTraffic traffic = new MoveTraffic(script);
