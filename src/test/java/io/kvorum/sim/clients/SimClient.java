@@ -183,7 +183,6 @@ public final class SimClient {
         return ending > 0 && random.nextInt(100) < ending ? 1 + random.nextInt(LONGEST_TTL_MILLIS) : 0;
     }
 
-    /** Writes, or deletes with a null text; a null level is the configured W. */
     /** Writes, or deletes if the text is null. A null level is the configured W. */
     public void write(
             SimNode node,
@@ -320,7 +319,7 @@ public final class SimClient {
                 SimSettings.TIMEOUT_MILLIS,
                 answer -> {
                     requireSoon(node, question, began);
-                    requireNoFailureWithoutFault(node, question, answer.cause());
+                    requireNoFailureWithoutFault(node, question, began, answer.cause());
                     cluster.time().after(100_000, () -> once.accept(answer));
                 },
                 () -> cluster.time().after(100_000, () -> once.accept(null)));
@@ -334,12 +333,20 @@ public final class SimClient {
                 && !node.process().replicasOf(write.request().key()).contains(node.id());
     }
 
-    private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> question, Throwable failure) {
+    /** Stores stall even in calm runs. A node whose store stalls while it saves the member list answers no call. */
+    private boolean blamesStalledNode(KvorumException failure, long began) {
+        return cluster.nodes().stream()
+                .anyMatch(node -> node.hasStoreStalledTwiceSince(began)
+                        && failure.getMessage().startsWith("Node " + node.id() + " stopped responding"));
+    }
+
+    private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> question, long began, Throwable failure) {
         if (cluster.isCalm()
                 && failure instanceof KvorumException known
                 && !ANSWERS.contains(known.code())
                 && CROSSED.stream().noneMatch(known.getMessage()::contains)
-                && !isQueuedAtFormerReplica(node, question, known)) {
+                && !isQueuedAtFormerReplica(node, question, known)
+                && !blamesStalledNode(known, began)) {
             cluster.broken(new Violation(
                     Promise.NO_FAILURE_WITHOUT_FAULT,
                     node.id() + " answered " + question + " of " + name + " with " + known.code() + ": "

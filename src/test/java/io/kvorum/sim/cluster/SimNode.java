@@ -428,6 +428,10 @@ public final class SimNode {
         }
     }
 
+    public boolean hasStoreStalledTwiceSince(long nanos) {
+        return latestStoreThread != null && latestStoreThread.hasStalledTwiceSince(nanos);
+    }
+
     public void slowDisk(long nanos) {
         extraDiskNanos = nanos;
     }

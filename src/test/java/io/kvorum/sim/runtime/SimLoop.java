@@ -38,6 +38,10 @@ public final class SimLoop implements Scheduler, Background {
         this.broken = broken;
     }
 
+    long nowNanos() {
+        return time.nowNanos();
+    }
+
     public boolean hasExpired() {
         return ended;
     }

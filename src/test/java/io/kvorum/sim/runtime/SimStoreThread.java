@@ -26,6 +26,8 @@ public final class SimStoreThread implements Scheduler, Executor {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isInTask;
     private boolean stalls = true;
+    private long lastStallEndNanos;
+    private long previousStallEndNanos;
 
     public SimStoreThread(SimLoop process, Random random, Coverage coverage) {
         this.process = process;
@@ -38,6 +40,11 @@ public final class SimStoreThread implements Scheduler, Executor {
         stalls = false;
     }
 
+    /** One stall is too short for peers to give up on the node, but two in a row may not be. */
+    public boolean hasStalledTwiceSince(long nanos) {
+        return previousStallEndNanos > nanos;
+    }
+
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -47,7 +54,12 @@ public final class SimStoreThread implements Scheduler, Executor {
     }
 
     private void scheduleNext() {
-        process.after(stallMillis(TASKS_PER_STALL, "store stalled"), () -> {
+        int stall = stallMillis(TASKS_PER_STALL, "store stalled");
+        if (stall > 0) {
+            previousStallEndNanos = lastStallEndNanos;
+            lastStallEndNanos = process.nowNanos() + stall * 1_000_000L;
+        }
+        process.after(stall, () -> {
             Runnable task = tasks.remove();
             if (!tasks.isEmpty()) {
                 scheduleNext();
