@@ -81,6 +81,14 @@ public final class ClusterCommand {
             wait.await(console(), target().options(console()), members, down, safe);
         }
 
+        /** Whether the command waits, and is about a node that is not a member yet. */
+        boolean awaitsJoiningNode(String id) {
+            wait.check();
+            return wait.isWanted()
+                    && LayoutText.ids(askRaw(client -> client.clusterNodes()), "joining")
+                            .contains(id);
+        }
+
         void awaitRemoval(String id) {
             wait.awaitRemoval(console(), target().options(console()), id);
         }
@@ -184,6 +192,7 @@ public final class ClusterCommand {
 
         @Override
         protected void execute() {
+            DownMembers down = awaitsJoiningNode(id) ? DownMembers.SKIPPED : DownMembers.NEEDED;
             JsonObject answer = change(client -> force ? client.leave(id) : client.leaveGracefully(id));
             if (answer.getJsonArray("leaving", new JsonArray()).contains(id)) {
                 console()
@@ -191,7 +200,7 @@ public final class ClusterCommand {
                                 + " status\" to follow the progress");
                 awaitRemoval(id);
             } else {
-                await(answer, DownMembers.NEEDED, "you can now stop " + id);
+                await(answer, down, "you can now stop " + id);
             }
         }
     }

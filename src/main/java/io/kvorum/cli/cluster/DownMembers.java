@@ -10,7 +10,7 @@ public record DownMembers(boolean areNeeded, String newcomer) {
     /** After an immediate removal, a member that is down may be the successor of the removed node. */
     public static final DownMembers NEEDED = new DownMembers(true, null);
 
-    /** After a move, the other replicas have everything. */
+    /** After a move, the other replicas have everything. A joining node that is removed leaves no keys to anyone. */
     static final DownMembers SKIPPED = new DownMembers(false, null);
 
     /** A join gives keys to the new node alone. */

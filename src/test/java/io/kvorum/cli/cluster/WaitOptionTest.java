@@ -154,6 +154,19 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
+    void the_removal_of_a_joining_node_does_not_wait_for_a_member_that_is_down() {
+        addDeadMember();
+        other.route("GET /health", 200, health("node4", 4, false));
+        node.route(
+                "GET /cluster/nodes", 200, members.copy().put("joining", JsonArray.of(JsonObject.of("id", "node5"))));
+
+        Outcome left = run("cluster", "leave", "node5", "--wait-seconds", "1");
+
+        assertThat(left.exit()).isZero();
+        assertThat(left.err()).contains("node3 is down, and will catch up", "you can now stop node5");
+    }
+
+    @Test
     void a_join_does_not_wait_for_a_member_that_is_down() {
         addDeadMember();
         other.route("GET /health", 200, health("node4", 4, false));
