@@ -57,7 +57,7 @@ final class StatusSummary {
     }
 
     private List<String> warnings(Layout layout) {
-        List<String> warnings = new ArrayList<>(NodeWarnings.of(told()));
+        List<String> warnings = new ArrayList<>(NodeWarnings.of(told(), view.topology()::isMember));
         // Omit zone warnings during a layout change, which may be their remedy.
         if (view.move() == null) {
             ZoneWarnings.missing(layout).ifPresent(warnings::add);

@@ -189,10 +189,10 @@ public final class ReplicationMeters implements ReplicationListener {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
         } else {
             LOG.info(
-                    "Removed {} tombstones older than tombstones.keepSeconds. Waiting for {} to respond"
-                            + " before removing the rest",
+                    "Removed {} tombstones older than tombstones.keepSeconds. The rest must wait until {} can take"
+                            + " part in a purge",
                     count,
-                    ListFormat.format(silent));
+                    NodeNames.format(silent));
         }
     }
 

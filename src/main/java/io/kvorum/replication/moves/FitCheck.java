@@ -83,8 +83,8 @@ final class FitCheck {
 
     /** Explains that a move needs these nodes, which have not responded. */
     static String unanswered(List<String> silent) {
-        return "The layout change needs " + NodeNames.format(silent)
-                + ", which did not respond. Start any node that is down, or remove it with \"kvorum cluster leave\"";
+        return "The layout change needs " + NodeNames.format(silent) + ", which did not respond. "
+                + MovePlanner.START_OR_REMOVE;
     }
 
     /**

@@ -42,6 +42,10 @@ record MovePlanner(
         Predicate<String> reachable,
         Predicate<String> overdue,
         boolean allowsAbsence) {
+    /** The remedy for a node that does not respond. Removing nodes that are only cut off can bring deleted keys back. */
+    static final String START_OR_REMOVE =
+            "Start any node that is down. If you are sure that it has stopped for good, remove it with \"kvorum cluster leave\"";
+
     /** The name of the fact, in a refusal, that says how many nodes are missing. */
     private static final String LACKING = "lacking";
 
@@ -232,16 +236,13 @@ record MovePlanner(
     /** Explains that a move is impossible without these members, which are down. */
     static String needs(List<String> absent) {
         return "The layout change cannot run without " + NodeNames.format(absent)
-                + ", because too few members or replicas of some keys would be left. Start any node that is down, or"
-                + " remove it with \"kvorum cluster leave\"";
+                + ", because too few members or replicas of some keys would be left. " + START_OR_REMOVE;
     }
 
     private static Wait awaiting(List<String> absent) {
         return new Wait(
                 "The layout change is waiting for " + NodeNames.format(absent)
-                        + " to respond or finish receiving keys. Start any node that is down, or remove it with"
-                        + " \"kvorum cluster leave\". To add a node immediately and copy its keys afterwards,"
-                        + " use \"kvorum cluster join\"",
+                        + " to respond or finish receiving keys. " + START_OR_REMOVE,
                 absent);
     }
 

@@ -106,7 +106,10 @@ final class OperatorRequests {
         List<String> silent = plan.silent();
         if (!silent.isEmpty()
                 && (!hasIndependentRanges.getAsBoolean() || !plan.canDoWithout(silent) || plan.hasBlockedVoter())) {
-            throw new KvorumException(FailureCode.UNAVAILABLE, FitCheck.unanswered(silent), Map.of("nodes", silent));
+            List<String> newcomers =
+                    silent.stream().filter(membership.topology()::isJoining).toList();
+            List<String> needed = newcomers.isEmpty() ? silent : newcomers;
+            throw new KvorumException(FailureCode.UNAVAILABLE, FitCheck.unanswered(needed), Map.of("nodes", silent));
         }
     }
 

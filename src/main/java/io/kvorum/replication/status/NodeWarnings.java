@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Warnings about nodes that are otherwise healthy, concerning their quotas, failed reloads, old files and purges. */
@@ -21,7 +22,7 @@ public final class NodeWarnings {
     private NodeWarnings() {}
 
     /** Derives the warnings from the statuses of the nodes that responded, given by node id. */
-    public static List<String> of(Map<String, NodeStatus> statuses) {
+    public static List<String> of(Map<String, NodeStatus> statuses, Predicate<String> isMember) {
         SortedMap<String, List<QuotaStatus>> quotas = new TreeMap<>();
         statuses.forEach((id, status) -> {
             // Versions before 0.6.0 do not report their quotas.
@@ -33,18 +34,18 @@ public final class NodeWarnings {
         differing(quotas).ifPresent(warnings::add);
         failedReloads(statuses).ifPresent(warnings::add);
         warnings.addAll(oldFiles(statuses));
-        heldBack(statuses).ifPresent(warnings::add);
+        heldBack(statuses, isMember).ifPresent(warnings::add);
         return warnings;
     }
 
     /** The warning about tombstones that members hold back. It ends with their return, although the figures lag. */
-    private static Optional<String> heldBack(Map<String, NodeStatus> statuses) {
+    private static Optional<String> heldBack(Map<String, NodeStatus> statuses, Predicate<String> isMember) {
         Set<String> down = new TreeSet<>();
         long total = 0;
         long most = 0;
         for (NodeStatus status : statuses.values()) {
             if (status.heldBackBytes() != null && status.heldBackBytes() > 0 && status.unreachable() != null) {
-                down.addAll(status.unreachable());
+                status.unreachable().stream().filter(isMember).forEach(down::add);
                 total += status.heldBackBytes();
                 most = Math.max(most, status.heldBackBytes());
             }
@@ -56,8 +57,8 @@ public final class NodeWarnings {
         return Optional.of("Deleted and expired keys cannot be purged while " + NodeNames.format(down)
                 + (isOne ? " is" : " are") + " unreachable. They take " + size(total) + " so far, and up to "
                 + size(most) + " on one node. Start "
-                + (isOne ? "that node, or remove it" : "those nodes, or remove them")
-                + " with \"kvorum cluster leave\".");
+                + (isOne ? "that node. If it is" : "those nodes. If they are")
+                + " gone for good, add replacements first, and then use \"kvorum cluster leave\".");
     }
 
     private static String size(long bytes) {

@@ -53,11 +53,15 @@ class NodeWarningsTest {
         return new QuotaStatus(prefix, percent, 0, limit, false);
     }
 
+    private static List<String> warnings(Map<String, NodeStatus> statuses) {
+        return NodeWarnings.of(statuses, id -> !id.equals("joining"));
+    }
+
     @Test
     void equal_settings_are_no_warning_whatever_their_order_and_the_size_of_the_nodes() {
         QuotaStatus closed = bytes("closed/", 0, true);
 
-        assertThat(NodeWarnings.of(Map.of(
+        assertThat(warnings(Map.of(
                         "a", with(closed, share("c/", 40, 100)), "b", with(share("c/", 40, 900), closed), "c", OLDER)))
                 .isEmpty();
     }
@@ -65,7 +69,7 @@ class NodeWarningsTest {
     @Test
     void set_aside_file_is_named_with_its_command_once_the_check_has_ended() {
         List<String> files = List.of("/data/set-aside-1.ndjson");
-        List<String> warnings = NodeWarnings.of(Map.of(
+        List<String> warnings = warnings(Map.of(
                 "a", status(null, 0L, new OldFilesStatus(true, 2, files)),
                 "b", status(null, 0L, new OldFilesStatus(false, 1, files)),
                 "c", status(null, 0L, new OldFilesStatus(false, 0, List.of())),
@@ -84,7 +88,7 @@ class NodeWarningsTest {
     void used_up_quota_names_its_nodes() {
         NodeStatus full = with(bytes("jobs/", 9, true));
 
-        assertThat(NodeWarnings.of(Map.of("c", full, "b", with(bytes("jobs/", 9, false)), "a", full)))
+        assertThat(warnings(Map.of("c", full, "b", with(bytes("jobs/", 9, false)), "a", full)))
                 .singleElement()
                 .asString()
                 .startsWith("The quota for prefix \"jobs/\" is used up on a and c,");
@@ -94,7 +98,7 @@ class NodeWarningsTest {
     void differing_quota_shows_each_limit() {
         NodeStatus usual = with(share("", 40, 100));
 
-        assertThat(NodeWarnings.of(Map.of("a", usual, "b", with(bytes("", 100, false)), "c", with(), "d", usual)))
+        assertThat(warnings(Map.of("a", usual, "b", with(bytes("", 100, false)), "c", with(), "d", usual)))
                 .singleElement()
                 .asString()
                 .startsWith("The quota for all keys differs between nodes (a, d: 40%; b: 100 bytes; c: no quota)");
@@ -102,7 +106,7 @@ class NodeWarningsTest {
 
     @Test
     void failed_reload_names_its_nodes() {
-        assertThat(NodeWarnings.of(Map.of("a", with(), "b", status(List.of(), 2L), "c", OLDER)))
+        assertThat(warnings(Map.of("a", with(), "b", status(List.of(), 2L), "c", OLDER)))
                 .singleElement()
                 .asString()
                 .contains("failed to reload on b,");
@@ -135,12 +139,17 @@ class NodeWarningsTest {
 
     @Test
     void tombstones_that_a_dead_member_holds_back_are_one_warning_with_the_remedy() {
-        assertThat(NodeWarnings.of(Map.of(
-                        "a", holdingBack(20 << 20, "d"), "b", holdingBack(5 << 20, "d"), "c", holdingBack(0, "e"))))
-                .containsExactly(
-                        "Deleted and expired keys cannot be purged while d is unreachable. They take 25 MiB so"
-                                + " far, and up to 20 MiB on one node. Start that node, or remove it with \"kvorum cluster leave\".");
-        assertThat(NodeWarnings.of(Map.of("a", holdingBack(100), "b", holdingBack(0, "d"))))
+        assertThat(warnings(Map.of(
+                        "a",
+                        holdingBack(20 << 20, "d"),
+                        "b",
+                        holdingBack(5 << 20, "d", "joining"),
+                        "c",
+                        holdingBack(0, "e"))))
+                .containsExactly("Deleted and expired keys cannot be purged while d is unreachable. They take 25 MiB so"
+                        + " far, and up to 20 MiB on one node. Start that node. If it is gone for good, add replacements"
+                        + " first, and then use \"kvorum cluster leave\".");
+        assertThat(warnings(Map.of("a", holdingBack(100), "b", holdingBack(0, "d"))))
                 .isEmpty();
     }
 }
