@@ -253,7 +253,10 @@ final class Simulation {
 
     /** Runs a seed in a cluster whose keys are followed. It ends without the reads that would make the replicas alike. */
     static Report runWatching(long seed, Tuning tuning, Consumer<String> log) {
-        WatchPlan plan = WatchPlan.draw(seed);
+        return runWatching(seed, WatchPlan.draw(seed), tuning, log);
+    }
+
+    static Report runWatching(long seed, WatchPlan plan, Tuning tuning, Consumer<String> log) {
         Simulation simulation =
                 new Simulation(seed, plan.settings(), plan.config(), plan.faults(), plan.upgrade(), log);
         simulation.cluster.log(plan::toString);

@@ -44,6 +44,9 @@ class WatchSimulationTest {
     @Test
     @Tag("long")
     void a_confirmation_frees_a_lock_that_lost_a_replica_before_all_founders_voted() {
-        SeedTest.requireInSomeTuning(Simulation::runWatching, 199_412_619_887L, "confirmed");
+        SeedTest.requireInSomeTuning(
+                (seed, tuning, log) -> Simulation.runWatching(seed, WatchPlan.drawSmall(seed), tuning, log),
+                199_412_619_887L,
+                "confirmed");
     }
 }

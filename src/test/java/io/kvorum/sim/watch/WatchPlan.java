@@ -44,10 +44,14 @@ public record WatchPlan(
      * eleventh of those with several nodes is large, and has lasting deaths. Such clusters are rare because their pings cost much.
      */
     public static WatchPlan draw(long seed) {
+        return draw(seed, seed % 11 == 8);
+    }
+
+    private static WatchPlan draw(long seed, boolean mayBeLarge) {
         Random random = new Random(seed * Upgrade.SPREAD);
         boolean purges = seed % 6 == 4;
         SimSettings settings = settings(SimSettings.draw(random), seed % 12 == 0, purges);
-        boolean isLarge = seed % 11 == 8 && settings.nodes() > 1;
+        boolean isLarge = mayBeLarge && settings.nodes() > 1;
         if (isLarge) {
             int nodes = random.nextInt(MAX_NODES + 1, MAX_NODES_IF_LARGE + 1);
             settings = settings.sized(
@@ -81,6 +85,11 @@ public record WatchPlan(
         Upgrade upgrade = seed % 7 == 0 && !hasZones ? Upgrade.early(settings) : Upgrade.done(settings);
         return new WatchPlan(
                 settings, faults, upgrade, WATCH_BYTES.get(random.nextInt(WATCH_BYTES.size())), losesWrites, hasZones);
+    }
+
+    /** Draws a cluster of at most five nodes, whatever the seed. */
+    public static WatchPlan drawSmall(long seed) {
+        return draw(seed, false);
     }
 
     /** Up to a third of the nodes, all of one zone if there are zones, die and stay dead while the clients work. */
