@@ -12,7 +12,10 @@ final class RepairMutants {
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("stale-bucket-counts-as-equal", "A bucket differs only if the other replica has nothing in it.")
-                    .in(BUCKETS, "own.digests()[bucket] != others[bucket]", "others[bucket] == 0")
+                    .in(
+                            BUCKETS,
+                            "holder.digests()[bucket] != counterpart.digests()[bucket]",
+                            "counterpart.digests()[bucket] == 0")
                     .caughtByTest(SCHEDULES, "hints and reads repair most keys of a random cluster"),
             Mutant.of("stale-section-counts-as-equal", "A section differs only if the other replica has nothing in it.")
                     .in(
@@ -24,7 +27,7 @@ final class RepairMutants {
                     .in("node/storage/StorageService.java", "store.divideDigestsAt(get.borders());", "")
                     .caughtByTest(RESTARTS, ONLY_COST),
             Mutant.of("sections-not-split", "All records of a differing section are fetched.")
-                    .in("replication/repair/Comparison.java", "stopped || isSmall(own)", "true")
+                    .in("replication/repair/Differences.java", "stopped || !pays", "true")
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("transfer-page-skipped", "The cursor of a transfer leads past a page that got lost.")
                     .in(

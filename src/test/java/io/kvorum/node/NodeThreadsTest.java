@@ -20,6 +20,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.replication.repair.Differences;
 import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.walk.RecordWalk;
@@ -27,6 +28,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenLevels;
 import io.kvorum.testing.ManualReplicas;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.SeededEntropy;
 import io.kvorum.testing.TestNodes;
@@ -135,8 +137,13 @@ class NodeThreadsTest {
                     settings,
                     ports,
                     nothing,
-                    (node, buckets) -> Future.failedFuture("not asked"),
-                    (node, request) -> Future.failedFuture("not asked"),
+                    new Differences.Ports(
+                            settings.self(),
+                            (node, buckets) -> Future.failedFuture("not asked"),
+                            (node, request) -> Future.failedFuture("not asked"),
+                            ports.scheduler(),
+                            settings.busy().sections()),
+                    new RecordedTasks(),
                     membership::ring);
             membership.addListener(antiEntropy);
             hintedHandoff = new HintedHandoff(

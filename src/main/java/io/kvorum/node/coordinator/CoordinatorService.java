@@ -38,9 +38,11 @@ import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.purge.Purges;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.replication.repair.Differences;
 import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.Repair;
+import io.kvorum.replication.task.RunningTasks;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.replication.watch.Watches;
@@ -59,6 +61,8 @@ public final class CoordinatorService {
     private final Scheduler scheduler;
     private final OwnStorage storage;
     private final ClusterMembers cluster;
+    private final RunningTasks tasks = new RunningTasks();
+    private final Differences.Ports digests;
     private final RangeTransfer transfer;
     private final Moves moves;
     private final ClusterViews views;
@@ -122,6 +126,7 @@ public final class CoordinatorService {
         Hints hints = (node, record) -> repair().hintedHandoff().add(node, record);
         LargeReads largeReads = new LargeReads(settings.readBytes());
 
+        digests = digests(settings, others);
         RangeTransfer.Ports pulls = transferPorts(backoff, listeners);
         transfer = new RangeTransfer(settings, starting.quorum(), starting.settled(), view.readGate(), pulls);
         ClusterVoters voters = new ClusterVoters(members, storage, peers(), others, config.limits());
@@ -301,13 +306,17 @@ public final class CoordinatorService {
         return repair;
     }
 
+    private Differences.Ports digests(ReplicationSettings settings, PeerReplicas others) {
+        ClusterDigests all = new ClusterDigests(settings, members(), storage, peers(), others);
+        clusterHandlers.on(
+                CoordinatorMessages.GetSharedDigests.class, get -> all.digests(settings.self(), get.buckets()));
+        return new Differences.Ports(
+                settings.self(), all, all, scheduler, settings.busy().sections());
+    }
+
     private Repair repair(ReplicationSettings settings, ReplicationPorts ports, Backoff backoff) {
         Membership membership = members().membership();
-        ClusterDigests digests =
-                new ClusterDigests(settings, members(), storage, peers(), new PeerReplicas(peers(), ports.clock()));
-        clusterHandlers.on(
-                CoordinatorMessages.GetSharedDigests.class, get -> digests.digests(settings.self(), get.buckets()));
-        AntiEntropy antiEntropy = new AntiEntropy(settings, ports, storage::walk, digests, digests, membership::ring);
+        AntiEntropy antiEntropy = new AntiEntropy(settings, ports, storage::walk, digests, tasks, membership::ring);
         HintedHandoff hints = new HintedHandoff(
                 settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
         return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos::rewrite));

@@ -5,6 +5,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import java.util.Map;
@@ -42,8 +43,8 @@ public final class AntiEntropy implements TopologyListener {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final RecordWalk walk;
-    private final DigestSource digests;
-    private final BucketDigests.Source buckets;
+    private final Differences.Ports digests;
+    private final Tasks tasks;
     private final AtomicLong compared = new AtomicLong();
     private final Supplier<Ring> ring;
     /**
@@ -72,14 +73,14 @@ public final class AntiEntropy implements TopologyListener {
             ReplicationSettings settings,
             ReplicationPorts ports,
             RecordWalk walk,
-            DigestSource digests,
-            BucketDigests.Source buckets,
+            Differences.Ports digests,
+            Tasks tasks,
             Supplier<Ring> ring) {
         this.settings = settings;
         this.ports = ports;
         this.walk = walk;
         this.digests = digests;
-        this.buckets = buckets;
+        this.tasks = tasks;
         this.ring = ring;
     }
 
@@ -164,7 +165,8 @@ public final class AntiEntropy implements TopologyListener {
             checkLater();
             return;
         }
-        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, digests, buckets, this::missed);
+        comparison = new Comparison(
+                now.keySet(), ring.get(), settings, ports, walk, digests, new ComparisonProgress(tasks), this::missed);
         comparison.start().onComplete(ended -> {
             compared.addAndGet(comparison.compared());
             comparison = null;

@@ -14,12 +14,10 @@ import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.PreferenceList;
 import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Ring;
-import io.kvorum.ring.Sections;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One run of anti-entropy between this node and some others. It first finds the key ranges that may differ
- * ({@link DifferingSections}, {@link DifferingBuckets}), then scans this node's records in those ranges. A record that
+ * One run of anti-entropy between this node and some others. It finds key ranges that may differ
+ * ({@link Differences}), then scans this node's records in those ranges, and repeats that until all are compared. A record that
  * differs is repaired on all its replicas.
  */
 final class Comparison implements PacedWalk.Visitor {
@@ -57,18 +55,25 @@ final class Comparison implements PacedWalk.Visitor {
     private final Consumer<String> whenMissed;
     private final ReadRepair repair;
     private final Promise<Set<String>> end = Promise.promise();
-    /** For each other node, the ranges in which its records may differ. Not modified once the scan has begun. */
-    private final Map<String, KeyRanges> differing = new TreeMap<>();
+    /** For each other node, the ranges in which its records may differ. Not modified during a scan. */
+    private Map<String, KeyRanges> differing = new TreeMap<>();
 
     /** The other nodes whose differing ranges have not been searched yet. */
     private final Iterator<String> left;
 
-    private final PacedWalk walk;
-    private final DigestSource digests;
-    private final BucketDigests.Source buckets;
-    private Runnable stopSearch = () -> {};
+    private final RecordWalk records;
+    private final Differences.Ports digests;
+    private final ComparisonProgress progress;
+    /** The latest search; null before the first, and once only the last scan remains. */
+    private Differences search;
+    /** The node of the latest search. */
+    private String searched;
+    /** The latest scan; null before the first. */
+    private PacedWalk walk;
+
     private Scheduler.Cancellable rest = () -> {};
     private boolean stopped;
+    private long compared;
     private long repaired;
 
     /**
@@ -83,8 +88,8 @@ final class Comparison implements PacedWalk.Visitor {
             ReplicationSettings settings,
             ReplicationPorts ports,
             RecordWalk records,
-            DigestSource digests,
-            BucketDigests.Source buckets,
+            Differences.Ports digests,
+            ComparisonProgress progress,
             Consumer<String> whenMissed) {
         this.others = new TreeSet<>(others);
         this.left = List.copyOf(others).iterator();
@@ -93,9 +98,9 @@ final class Comparison implements PacedWalk.Visitor {
         this.ownRanges = isMember ? ring.rangesOf(settings.self()) : KeyRanges.ALL;
         this.settings = settings;
         this.ports = ports;
-        this.walk = new PacedWalk(ports, records, this);
+        this.records = records;
         this.digests = digests;
-        this.buckets = buckets;
+        this.progress = progress;
         this.whenMissed = whenMissed;
         this.repair = new ReadRepair(settings, ports);
     }
@@ -103,62 +108,66 @@ final class Comparison implements PacedWalk.Visitor {
     /** Yields the nodes with which all records were compared and repaired. Never fails. */
     Future<Set<String>> start() {
         ports.listener().comparing(Set.copyOf(others));
+        others.forEach(other -> progress.expect(ring.rangesOf(other).within(ownRanges)));
         searchNext();
         return end.future();
     }
 
-    /** Searches one node at a time, because in a large cluster searching all at once would stall the event loop. */
-    private void searchNext() {
-        if (!left.hasNext()) {
-            walk.start();
-            return;
-        }
-        String other = left.next();
-        KeyRanges shared = ring.rangesOf(other).within(ownRanges);
-        DifferingSections search = new DifferingSections(settings.self(), other, shared, digests, ports.scheduler());
-        stopSearch = search::stop;
-        search.find()
-                .compose(ranges -> narrow(other, ranges))
-                .onSuccess(found -> differing.put(other, found))
-                .onFailure(failure -> others.remove(other))
-                .onComplete(found -> {
-                    if (!stopped) {
-                        rest = ports.scheduler().after(REST_MILLIS, this::searchNext);
-                    }
-                });
-    }
-
-    private Future<KeyRanges> narrow(String other, KeyRanges ranges) {
-        if (ranges.isEmpty()) {
-            return Future.succeededFuture(ranges);
-        }
-        DifferingBuckets search = new DifferingBuckets(settings.self(), other, buckets, ports.scheduler());
-        stopSearch = search::stop;
-        return digests.digests(settings.self(), Sections.within(KeyRanges.ALL))
-                .compose(own -> stopped || isSmall(own) ? Future.succeededFuture(ranges) : search.narrow(ranges));
-    }
-
     /**
-     * Whether this node's store is too small for narrowing to pay off. Digests that are still being computed indicate a
-     * large store.
+     * Searches one node at a time, because in a large cluster searching all at once would stall the event loop. The
+     * findings of short searches share one scan, while a long search alternates with scans.
      */
-    private boolean isSmall(long[] digestsOrNull) {
-        return digestsOrNull != null
-                && Arrays.stream(digestsOrNull).filter(digest -> digest != 0).count()
-                        < settings.busy().sections();
+    private void searchNext() {
+        if (search != null && search.hasNext() && others.contains(searched)) {
+            continueSearch();
+        } else if (left.hasNext()) {
+            searched = left.next();
+            KeyRanges shared = ring.rangesOf(searched).within(ownRanges);
+            search = new Differences(digests, searched, shared, Differences.Side.OWN);
+            continueSearch();
+        } else {
+            search = null;
+            scan();
+        }
+    }
+
+    private void continueSearch() {
+        search.next().onComplete((found, failure) -> {
+            if (stopped) {
+                return;
+            }
+            if (failure != null) {
+                others.remove(searched);
+            } else {
+                differing.merge(searched, found, KeyRanges::plus);
+                progress.searched(searched, search.searched());
+            }
+            boolean scansNow = failure == null && search.hasNext() && !found.isEmpty();
+            rest = ports.scheduler().after(REST_MILLIS, scansNow ? this::scan : this::searchNext);
+        });
+    }
+
+    private void scan() {
+        walk = new PacedWalk(ports, records, this);
+        walk.start();
     }
 
     /** The number of records that have been compared one by one. */
     long compared() {
-        return walk.visited();
+        return compared;
     }
 
     /** Abandons the comparison. The future of {@link #start} then never completes. */
     void stop() {
         stopped = true;
-        stopSearch.run();
+        progress.end();
         rest.cancel();
-        walk.stop();
+        if (search != null) {
+            search.stop();
+        }
+        if (walk != null) {
+            walk.stop();
+        }
     }
 
     @Override
@@ -178,7 +187,13 @@ final class Comparison implements PacedWalk.Visitor {
     /** Whether no node remains whose records may differ. */
     @Override
     public boolean isDone() {
-        return others.stream().allMatch(node -> differing.get(node).isEmpty());
+        return others.stream()
+                .allMatch(node -> differing.getOrDefault(node, KeyRanges.NONE).isEmpty());
+    }
+
+    @Override
+    public Future<Void> advanced(long bytes) {
+        return progress.visited(bytes);
     }
 
     /** Leaves these nodes to a later comparison. */
@@ -190,20 +205,28 @@ final class Comparison implements PacedWalk.Visitor {
 
     @Override
     public void ended(boolean whole) {
+        compared += walk.visited();
+        progress.scanned();
+        boolean canGoOn = whole && !full.contains(settings.self());
+        if (canGoOn && search != null) {
+            differing = new TreeMap<>();
+            searchNext();
+            return;
+        }
         others.removeAll(full);
-        if (!whole || full.contains(settings.self())) {
+        if (!canGoOn) {
             others.clear();
         }
-        ports.listener().compared(Set.copyOf(others), walk.visited(), repaired);
+        ports.listener().compared(Set.copyOf(others), compared, repaired);
+        progress.end();
         end.complete(others);
     }
 
     @Override
-    public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+    public Future<?> visit(List<Replicas.Held> held, PacedWalk.Part part) {
         long now = ports.clock().wallMillis();
         return PacedWalk.each(
-                records,
-                own -> isMember || mayHandOver(own.record(), now) ? visit(own, part) : Future.succeededFuture());
+                held, own -> isMember || mayHandOver(own.record(), now) ? visit(own, part) : Future.succeededFuture());
     }
 
     /**

@@ -4,125 +4,137 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.Iterator;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 
 /**
  * A search that narrows the ranges in which another replica differs, until each range holds about one record. It
  * descends a hash tree (Merkle tree) whose levels both nodes compute on demand: differing buckets are split, and the
- * digests of the pieces are compared.
+ * digests of the pieces are compared. It goes depth first and one batch at a time, so its memory is bounded however
+ * many records differ.
  */
 final class DifferingBuckets {
     private static final int MIN_FAN_OUT = Buckets.MAX_COUNT / BucketDigests.Request.MAX_RANGES;
     private static final int MAX_FAN_OUT = 256;
     /** With so few records in an occupied bucket, another level saves less than it costs. */
     private static final double FEW_RECORDS = 1.5;
+    /**
+     * A search of many sections begins with so few. Its caller may turn out to be unable to use the result, as when the
+     * other node refuses reads, and little is wasted then.
+     */
+    private static final int FIRST_SECTIONS = 16;
+
+    private static final int MANY_SECTIONS = 1_024;
 
     private static final int ATTEMPTS = 5;
     private static final long RETRY_MILLIS = 1_000;
 
     private final String self;
     private final String other;
+    private final Differences.Side side;
     private final BucketDigests.Source nodes;
     private final Scheduler scheduler;
+    /** The batches that have yet to be compared, in ring order. */
+    private final Deque<Buckets> pending = new ArrayDeque<>();
+
     private boolean stopped;
 
-    DifferingBuckets(String self, String other, BucketDigests.Source nodes, Scheduler scheduler) {
-        this.self = self;
+    /** Prepares a search of these parts of sections. */
+    DifferingBuckets(Differences.Ports ports, String other, Differences.Side side, KeyRanges ranges) {
+        this.self = ports.self();
         this.other = other;
-        this.nodes = nodes;
-        this.scheduler = scheduler;
+        this.side = side;
+        this.nodes = ports.buckets();
+        this.scheduler = ports.scheduler();
+        Buckets sections = Sections.within(ranges);
+        KeyRanges first = sections.count() < MANY_SECTIONS ? KeyRanges.NONE : sections.first(FIRST_SECTIONS);
+        descend(Sections.within(ranges.minus(first)));
+        descend(Sections.within(first));
     }
 
-    /**
-     * Yields a subset of the ranges that contains all of this node's differing records. Fails if either node does not
-     * respond.
-     */
-    Future<KeyRanges> narrow(KeyRanges ranges) {
-        return descend(Sections.within(ranges))
+    boolean hasNext() {
+        return !pending.isEmpty();
+    }
+
+    /** The position on the ring before which all differences have been returned. */
+    long position() {
+        return hasNext() ? pending.getFirst().ranges().start(0) : KeyHash.POSITIONS;
+    }
+
+    /** Compares the next batch, and yields the differing ranges that need no further narrowing. */
+    Future<KeyRanges> next() {
+        Buckets batch = pending.getFirst();
+        BucketDigests.Request begin = new BucketDigests.Request(batch, 0);
+        // This node begins its scan once the other node has agreed to scan. The two scans run concurrently, because a
+        // write between them would look like a difference.
+        return nodes.ask(other, begin)
+                .compose(begun -> {
+                    Future<BucketDigests> others = finish(other, begun);
+                    Future<BucketDigests> own = nodes.ask(self, begin).compose(first -> finish(self, first));
+                    return Future.all(own, others).compose(both -> compare(own.result(), others.result()));
+                })
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
-                        ? Future.succeededFuture(ranges)
+                        ? Future.succeededFuture(pending.removeFirst().ranges())
                         : Future.failedFuture(failure))
-                .onComplete(ended -> stop());
+                .onFailure(failure -> stop());
     }
 
-    /** Stops sending requests. The future of {@link #narrow} may then never complete. */
+    /** Stops sending requests. The future of {@link #next} may then never complete. */
     void stop() {
         stopped = true;
     }
 
-    private Future<KeyRanges> descend(Buckets parents) {
-        return parents.count() == 0 || parents.width() == 1
-                ? Future.succeededFuture(parents.ranges())
-                : new Children(parents).compare();
+    /** Puts the children of these buckets before the other pending batches. */
+    private void descend(Buckets parents) {
+        if (parents.count() == 0) {
+            return;
+        }
+        // Use as few batches as possible, because the memory engine examines all its keys for each batch.
+        int fitting = Math.max(MIN_FAN_OUT, Integer.highestOneBit(Buckets.MAX_COUNT / parents.count()));
+        int fanOut = (int) Math.min(Math.min(MAX_FAN_OUT, fitting), parents.width());
+        List<Buckets> batches = parents.split(fanOut, BucketDigests.Request.MAX_RANGES);
+        for (int batch = batches.size() - 1; batch >= 0; batch--) {
+            pending.addFirst(batches.get(batch));
+        }
     }
 
-    /** The comparison of one level of the tree. */
-    private final class Children {
-        private final Buckets parents;
-        private final int fanOut;
-        private final Iterator<Buckets> batches;
-        private final KeyRanges.Builder found = new KeyRanges.Builder();
-        private int differing;
-        private long occupied;
-        private long records;
-
-        Children(Buckets parents) {
-            this.parents = parents;
-            // Use as few batches as possible, because the memory engine examines all its keys for each batch.
-            int fitting = Math.max(MIN_FAN_OUT, Integer.highestOneBit(Buckets.MAX_COUNT / parents.count()));
-            fanOut = (int) Math.min(Math.min(MAX_FAN_OUT, fitting), parents.width());
-            batches = parents.split(fanOut, BucketDigests.Request.MAX_RANGES).iterator();
+    private Future<KeyRanges> compare(BucketDigests own, BucketDigests others) {
+        int count = pending.getFirst().count();
+        if (others.digests().length != count) {
+            return Future.failedFuture(
+                    "Node " + other + " sent " + others.digests().length + " digests instead of " + count);
         }
+        Buckets batch = pending.removeFirst();
+        return Future.succeededFuture(
+                side == Differences.Side.OWN ? differing(batch, own, others) : differing(batch, others, own));
+    }
 
-        Future<KeyRanges> compare() {
-            if (differing > Buckets.MAX_COUNT) {
-                return Future.succeededFuture(parents.ranges());
+    /**
+     * Returns the buckets in which the holder has records that its counterpart may lack, or descends into those that
+     * hold too many. Records that only the counterpart has do not count.
+     */
+    private KeyRanges differing(Buckets batch, BucketDigests holder, BucketDigests counterpart) {
+        long occupied =
+                Arrays.stream(holder.digests()).filter(digest -> digest != 0).count();
+        boolean isNarrow = holder.records() <= FEW_RECORDS * occupied || batch.width() == 1;
+        KeyRanges.Builder found = new KeyRanges.Builder();
+        KeyRanges.Builder wide = new KeyRanges.Builder();
+        batch.forEach((bucket, start, end) -> {
+            if (holder.digests()[bucket] != 0
+                    && holder.digests()[bucket] != counterpart.digests()[bucket]) {
+                // Narrowing cannot exclude a record if the counterpart has none in the bucket.
+                (isNarrow || counterpart.digests()[bucket] == 0 ? found : wide).add(start, end);
             }
-            if (batches.hasNext()) {
-                return compare(batches.next()).compose(compared -> compare());
-            }
-            return records <= FEW_RECORDS * occupied
-                    ? Future.succeededFuture(found.build())
-                    : descend(new Buckets(found.build(), parents.width() / fanOut));
-        }
-
-        /**
-         * Compares one batch. This node begins its scan once the other node has agreed to scan. The two scans run
-         * concurrently, because a write between them would look like a difference.
-         */
-        private Future<?> compare(Buckets buckets) {
-            BucketDigests.Request begin = new BucketDigests.Request(buckets, 0);
-            return nodes.ask(other, begin).compose(begun -> {
-                Future<BucketDigests> others = finish(other, begun);
-                Future<BucketDigests> own = nodes.ask(self, begin).compose(first -> finish(self, first));
-                return Future.all(own, others)
-                        .compose(both ->
-                                note(buckets, own.result(), others.result().digests()));
-            });
-        }
-
-        private Future<Void> note(Buckets buckets, BucketDigests own, long[] others) {
-            if (others.length != buckets.count()) {
-                return Future.failedFuture(
-                        "Node " + other + " sent " + others.length + " digests instead of " + buckets.count());
-            }
-            records += own.records();
-            buckets.forEach((bucket, start, end) -> {
-                // Records that only the other node has are left to that node's own comparison.
-                if (own.digests()[bucket] != 0) {
-                    occupied++;
-                    if (own.digests()[bucket] != others[bucket]) {
-                        differing++;
-                        found.add(start, end);
-                    }
-                }
-            });
-            return Future.succeededFuture();
-        }
+        });
+        descend(new Buckets(wide.build(), batch.width()));
+        return found.build();
     }
 
     private Future<BucketDigests> finish(String node, BucketDigests begun) {

@@ -13,9 +13,6 @@ import java.util.BitSet;
  * the part of each section that both nodes replicate, so equal replicas have no differing section.
  */
 final class DifferingSections {
-    /** How many times in a row a section must differ. A write in progress makes a section differ for a moment. */
-    private static final int ROUNDS = 3;
-
     private static final long BETWEEN_ROUNDS_MILLIS = 500;
     /**
      * The pause between requests for digests that are not ready. Each request makes the node compute for a few
@@ -28,6 +25,7 @@ final class DifferingSections {
     private final DigestSource nodes;
     private final Scheduler scheduler;
     private final Buckets shared;
+    private final int maxRounds;
     /** The buckets that have differed in every round. */
     private final BitSet differing = new BitSet();
 
@@ -36,12 +34,17 @@ final class DifferingSections {
     private int rounds;
     private boolean stopped;
 
-    /** Prepares a search of the ranges that both nodes replicate. */
-    DifferingSections(String self, String other, KeyRanges ranges, DigestSource nodes, Scheduler scheduler) {
-        this.self = self;
+    /**
+     * Prepares a search of the ranges that both nodes replicate.
+     *
+     * @param maxRounds how many times in a row a section must differ
+     */
+    DifferingSections(Differences.Ports ports, String other, KeyRanges ranges, int maxRounds) {
+        this.self = ports.self();
         this.other = other;
-        this.nodes = nodes;
-        this.scheduler = scheduler;
+        this.nodes = ports.sections();
+        this.scheduler = ports.scheduler();
+        this.maxRounds = maxRounds;
         this.shared = Sections.within(ranges);
         differing.set(0, shared.count());
     }
@@ -59,7 +62,7 @@ final class DifferingSections {
     }
 
     private void ask() {
-        if (rounds == ROUNDS || differing.isEmpty()) {
+        if (rounds == maxRounds || differing.isEmpty()) {
             found.complete(differingRanges());
             return;
         }
@@ -91,7 +94,7 @@ final class DifferingSections {
             }
         }
         rounds++;
-        after(BETWEEN_ROUNDS_MILLIS, this::ask);
+        after(maxRounds == 1 ? 0 : BETWEEN_ROUNDS_MILLIS, this::ask);
     }
 
     private void await(String node) {

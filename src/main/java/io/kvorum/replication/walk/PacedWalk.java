@@ -71,6 +71,14 @@ public final class PacedWalk {
          */
         void giveUp(Set<String> nodes);
 
+        /**
+         * Reports a step that has succeeded: records of this size have been visited, or none were found in a page. The
+         * scan continues when the result completes.
+         */
+        default Future<Void> advanced(long bytes) {
+            return Future.succeededFuture();
+        }
+
         /** Whether the scan should end now, wherever it is. */
         boolean isDone();
 
@@ -146,7 +154,7 @@ public final class PacedWalk {
                         next -> {
                             page = next;
                             done = 0;
-                            restSince(since);
+                            restSince(since, 0);
                         },
                         lost -> {
                             if (!stopped) {
@@ -175,7 +183,11 @@ public final class PacedWalk {
                 atOnce = part.answeredBytes > BYTES_AT_ONCE
                         ? Math.max(1, atOnce / 2)
                         : Math.min(MAX_AT_ONCE, atOnce + 1);
-                restSince(since);
+                restSince(
+                        since,
+                        records.stream()
+                                .mapToLong(held -> held.record().line().length)
+                                .sum());
                 return;
             }
             atOnce = Math.max(1, atOnce / 2);
@@ -187,9 +199,12 @@ public final class PacedWalk {
         });
     }
 
-    private void restSince(long nanos) {
+    private void restSince(long nanos, long bytes) {
         long worked = TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - nanos);
-        rest(Math.min(LONGEST_REST_MILLIS, Math.max(1, RESTS * worked)));
+        if (!stopped) {
+            visitor.advanced(bytes)
+                    .onSuccess(allowed -> rest(Math.min(LONGEST_REST_MILLIS, Math.max(1, RESTS * worked))));
+        }
     }
 
     private void rest(long millis) {

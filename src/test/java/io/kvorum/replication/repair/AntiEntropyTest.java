@@ -14,6 +14,7 @@ import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
+    private final RecordedTasks tasks = new RecordedTasks();
     private static final int KEYS = 300;
     private static final long A_MINUTE = 60_000;
 
@@ -51,8 +53,13 @@ class AntiEntropyTest {
                 settings,
                 ports,
                 nodes::walk,
-                nodes::digests,
-                (node, request) -> Future.failedFuture("so few keys need no buckets"),
+                new Differences.Ports(
+                        settings.self(),
+                        nodes::digests,
+                        (node, request) -> Future.failedFuture("so few keys need no buckets"),
+                        ports.scheduler(),
+                        settings.busy().sections()),
+                tasks,
                 () -> n == 3 ? ring : new Placement(n, 8).ring(ring.epoch(), ring.members()));
     }
 

@@ -70,13 +70,26 @@ class DifferingBucketsTest {
     }
 
     private Future<KeyRanges> narrowed(BucketDigests.Source nodes) {
-        Future<KeyRanges> found = new DifferingBuckets("self", "other", nodes, time.scheduler()).narrow(sections);
+        Differences.Ports ports = new Differences.Ports("self", null, nodes, time.scheduler(), 0);
+        Future<KeyRanges> found = rest(new DifferingBuckets(ports, "other", Differences.Side.OWN, sections));
         time.advance(60_000);
         return found;
     }
 
+    private Future<KeyRanges> rest(DifferingBuckets search) {
+        if (!search.hasNext()) {
+            return Future.succeededFuture(KeyRanges.NONE);
+        }
+        long position = search.position();
+        return search.next().compose(part -> {
+            assertThat(part.count()).isLessThanOrEqualTo(Buckets.MAX_COUNT);
+            assertThat(part.isEmpty() || part.start(0) >= position).isTrue();
+            return rest(search).map(part::plus);
+        });
+    }
+
     @ParameterizedTest
-    @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 3", "30000, 50000000, 2, 5", "400000, 50000000, 125, 12"})
+    @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 7", "30000, 50000000, 2, 9", "400000, 50000000, 2, 60"})
     void few_scans_leave_few_records_for_each_missed_write(int writes, int keys, long maxPerWrite, int maxScans) {
         miss(writes, keys);
 
@@ -84,7 +97,6 @@ class DifferingBucketsTest {
 
         assertThat(Arrays.stream(missed).filter(found::contains).count()).isEqualTo(writes);
         assertThat(keysIn(found)).isLessThanOrEqualTo(maxPerWrite * writes);
-        assertThat(found.count()).isLessThanOrEqualTo(Buckets.MAX_COUNT);
         assertThat(begun).isLessThanOrEqualTo(maxScans);
     }
 

@@ -1,0 +1,8 @@
+package io.kvorum.replication.task;
+
+/** The long tasks of one node. Used on the coordinator's loop. */
+@FunctionalInterface
+public interface Tasks {
+    /** Registers a task that has just begun, or resumes. It is shown until it ends, also while it waits to retry. */
+    Task begin(TaskKind kind);
+}
