@@ -24,8 +24,6 @@ public final class TableGuard {
     public static final long RETRY_MILLIS = 1_000;
     public static final long LONGEST_SCRUB_PAUSE_MILLIS = TimeUnit.HOURS.toMillis(1);
     public static final int MIN_FREED_BYTES = 1 << 20;
-    /** A compaction waits until a wave of deletes is over, but for at most this many checks. */
-    private static final int MAX_WAITS = 60;
 
     private static final long UPGRADE_PAUSE_MILLIS = 20;
 
@@ -40,8 +38,6 @@ public final class TableGuard {
     private boolean upgradeBegun;
     private boolean stopped;
     private boolean compacting;
-    private long lastShrunkBytes;
-    private int waits;
     private volatile Room room = new Room(Long.MAX_VALUE, TableUsage.NONE);
 
     private record Room(long usableBytes, TableUsage table) {}
@@ -185,14 +181,10 @@ public final class TableGuard {
      */
     private void compactIfShrunk() {
         long shrunk = store.shrunkBytes();
-        boolean isShrinking = shrunk > lastShrunkBytes;
-        lastShrunkBytes = shrunk;
         long begunNanos = ports.clock().nanoTime();
-        boolean isWorthwhile = compactions.isWorthwhile(shrunk, store.bytes(), roomBytes(), begunNanos);
-        if (compacting || !isWorthwhile || (isShrinking && ++waits < MAX_WAITS)) {
+        if (compacting || !compactions.isDue(shrunk, store.bytes(), roomBytes(), begunNanos)) {
             return;
         }
-        waits = 0;
         compacting = true;
         compactionStep(store.table()::compact, () -> {
             store.markCompacted(shrunk);
