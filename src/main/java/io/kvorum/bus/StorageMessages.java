@@ -193,6 +193,18 @@ public sealed interface StorageMessages {
     public record NextSlice(Predicate<String> wanted, long deletedBefore, boolean digested, String cursor)
             implements StorageMessages, AboutNode<Slice> {}
 
+    /** Like a first {@link NextSlice} without digests, unless the store has more records than fit in one slice. */
+    public record OnlySlice(Predicate<String> wanted) implements StorageMessages, AboutNode<SliceOrSize> {}
+
+    /**
+     * The response to {@link OnlySlice}.
+     *
+     * @param slice null if the store is too large
+     * @param records the number of records in the store
+     * @param inKeyOrder whether scans of the whole store go in key order
+     */
+    public record SliceOrSize(Slice slice, long records, boolean inKeyOrder) {}
+
     /**
      * Scans for records that are no longer needed; see {@link io.kvorum.version.Versioned#neededUntilMillis}.
      *

@@ -14,6 +14,7 @@ import java.util.List;
  * @param foundingLevel see {@link BootstrapDecision.Start}
  * @param voter the node's state as a voter; null if it is a new voter
  * @param cleanupReports which keys each member may hold, as last saved
+ * @param copyPositions how far an interrupted transfer had come
  * @param lostRecords whether recovery had to leave records out
  * @param alwaysAlone whether the data directory has never known another node, which might have any lost data
  * @param forgotStarts whether the node has records but no history of the starts that wrote them
@@ -28,6 +29,7 @@ public record StartingState(
         int foundingLevel,
         VoterState voter,
         CleanupReports cleanupReports,
+        CopyPositions copyPositions,
         boolean lostRecords,
         boolean alwaysAlone,
         boolean forgotStarts,

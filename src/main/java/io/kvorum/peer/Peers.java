@@ -27,6 +27,7 @@ import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
 import io.kvorum.version.Record;
@@ -354,6 +355,8 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
     public Future<TransferPage> transfer(Member source, TransferRequest request, String cursor) {
         Topology asOf = membership.topology();
         TransferCodec.Asked asked = new TransferCodec.Asked(request, cursor);
+        TransferRequest withoutOffer =
+                request.scan().equals(TransferScan.OFFER) ? request.with(TransferScan.ALL) : request;
         return http.call(PeerCalls.TRANSFER, asked, source.id(), source.address(), settings.peerTimeoutMillis())
                 .compose(response -> PeerHttp.from(source.id(), response))
                 .recover(failure -> Future.failedFuture(http.explained(source.id(), source.address(), failure)))
@@ -366,7 +369,12 @@ public final class Peers implements TopologyListener, Purges.Nodes, OldFiles.Nod
                 .map(response -> PeerHttp.answer(PeerCalls.TRANSFER, asked, response))
                 .recover(
                         failure -> ReplicaFailures.is(failure, FailureCode.FOREIGN_CLUSTER) && !asOf.isNode(source.id())
-                                ? transferFromOlderLevel(source, asked)
+                                ? transferFromOlderLevel(source, new TransferCodec.Asked(withoutOffer, cursor))
+                                : Future.failedFuture(failure))
+                // A node before 0.6.0 takes the request for an offer for an outdated cursor.
+                .recover(failure ->
+                        !withoutOffer.equals(request) && ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)
+                                ? transfer(source, withoutOffer, cursor)
                                 : Future.failedFuture(failure));
     }
 

@@ -20,6 +20,7 @@ import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.GetDigests;
 import io.kvorum.bus.StorageMessages.Merge;
 import io.kvorum.bus.StorageMessages.NextSlice;
+import io.kvorum.bus.StorageMessages.ScanBuckets;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
@@ -37,6 +38,7 @@ import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestRules;
@@ -113,6 +115,17 @@ public final class PeerCalls {
             ByPart.of(
                     GetBucketDigests.class,
                     (body, rules, deadline) -> new GetBucketDigests(BucketDigestsCodec.decodeRequest(body)),
+                    DigestsCodec.TYPE,
+                    BucketDigestsCodec::encodeAnswer));
+
+    /** Like {@link #BUCKET_DIGESTS}, but also for key ranges that the peer does not serve. Needs a {@link TransferOffer}. */
+    public static final PeerCall<BucketDigests.Request, BucketDigests> TRANSFER_DIGESTS = new PeerCall<>(
+            Route.post("/internal/transfer-digests", Route.JSON, config -> BucketDigestsCodec.MAX_BYTES),
+            BucketDigestsCodec::encodeRequest,
+            (request, body) -> BucketDigestsCodec.decodeAnswer(body),
+            ByPart.of(
+                    ScanBuckets.class,
+                    (body, rules, deadline) -> new ScanBuckets(BucketDigestsCodec.decodeRequest(body)),
                     DigestsCodec.TYPE,
                     BucketDigestsCodec::encodeAnswer));
 
@@ -302,6 +315,7 @@ public final class PeerCalls {
             DIGESTS,
             SHARED_DIGESTS,
             BUCKET_DIGESTS,
+            TRANSFER_DIGESTS,
             PURGEABLE,
             PURGE,
             PURGE_RESERVED,

@@ -9,8 +9,10 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.json.fast.Utf8;
+import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.version.MalformedRecordException;
@@ -32,8 +34,15 @@ import java.util.Map;
  *
  * <p>The response has one record per line, followed by a line with either the next cursor or the end of the transfer:
  * <pre>{"next":"7-2"}   or   {"end":true,"records":1234,"state":"whole"}</pre>
+ *
+ * <p>The cursor {@code "offer"} requests a first page too, but lets a large source respond with only this line:
+ * <pre>{"offer":"5f3a","records":250000,"state":"whole","inKeyOrder":true}</pre>
+ * A node before 0.6.0 refuses that cursor, but only after it has fetched the member list, which it would not do for an
+ * unknown field. A source that has made an offer also understands {@code "byIndex":true} and {@code "after":"KEY"}.
  */
 public final class TransferCodec {
+    private static final String OFFER = "offer";
+
     private static final JsonShape REQUEST = new JsonShape(
             "The transfer request",
             "{\"node\": \"node4\", \"members\": \"node1,node4\", \"held\": \"\", \"since\": 4}",
@@ -49,12 +58,28 @@ public final class TransferCodec {
                     "keys",
                     Kind.TEXT,
                     "cursor",
+                    Kind.TEXT,
+                    "byIndex",
+                    Kind.FLAG,
+                    "after",
                     Kind.TEXT));
 
     private static final JsonShape LAST_LINE = new JsonShape(
             "the last line",
             "{\"next\": \"7-2\"} or {\"end\": true, \"records\": 1234, \"state\": \"whole\"}",
-            Map.of("next", Kind.TEXT, "end", Kind.FLAG, "records", Kind.NUMBER, "state", Kind.TEXT));
+            Map.of(
+                    "next",
+                    Kind.TEXT,
+                    "end",
+                    Kind.FLAG,
+                    "records",
+                    Kind.NUMBER,
+                    "state",
+                    Kind.TEXT,
+                    OFFER,
+                    Kind.TEXT,
+                    "inKeyOrder",
+                    Kind.FLAG));
 
     private TransferCodec() {}
 
@@ -81,6 +106,12 @@ public final class TransferCodec {
         }
         if (cursor != null) {
             json.put("cursor", cursor);
+        } else if (request.scan().equals(TransferScan.OFFER)) {
+            json.put("cursor", OFFER);
+        } else if (request.scan().equals(TransferScan.BY_INDEX)) {
+            json.put("byIndex", true);
+        } else if (request.scan().afterKey() != null) {
+            json.put("after", request.scan().afterKey());
         }
         return json.encode().getBytes(StandardCharsets.UTF_8);
     }
@@ -100,12 +131,20 @@ public final class TransferCodec {
                             members(fields.text("members")),
                             members(fields.text("held")),
                             epoch(fields.number("since")),
-                            fields.text("keys") == null ? null : KeyRanges.parse(fields.text("keys"))),
-                    fields.text("cursor"));
+                            fields.text("keys") == null ? null : KeyRanges.parse(fields.text("keys")),
+                            scan(fields)),
+                    OFFER.equals(fields.text("cursor")) ? null : fields.text("cursor"));
         } catch (IllegalArgumentException e) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, "The transfer request is invalid: " + e.getMessage());
         }
+    }
+
+    private static TransferScan scan(JsonFields fields) {
+        if (OFFER.equals(fields.text("cursor"))) {
+            return TransferScan.OFFER;
+        }
+        return fields.flag("byIndex") ? TransferScan.BY_INDEX : TransferScan.after(fields.text("after"));
     }
 
     private static long epoch(Long sent) {
@@ -155,6 +194,15 @@ public final class TransferCodec {
         return parts;
     }
 
+    public static List<byte[]> encodeOffer(TransferOffer offer) {
+        JsonObject line = new JsonObject()
+                .put(OFFER, offer.incarnation())
+                .put("records", offer.records())
+                .put("state", offer.state().wireName())
+                .put("inKeyOrder", offer.inKeyOrder());
+        return List.of((line.encode() + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
     /**
      * Decodes a response body.
      *
@@ -191,6 +239,13 @@ public final class TransferCodec {
         Long total = fields.number("records");
         String named = fields.text("state");
         TransferPage.State state = TransferPage.State.ofWireName(named);
+        if (fields.text(OFFER) != null) {
+            if (!records.isEmpty() || next != null || end || total == null || total < 0 || state == null) {
+                throw MalformedRecordException.content(
+                        "an offer must be the only line, with \"records\" and \"state\"");
+            }
+            return TransferPage.of(new TransferOffer(fields.text(OFFER), state, total, fields.flag("inKeyOrder")));
+        }
         if (next != null && !end && total == null && named == null) {
             return new TransferPage(records, sendable(next), 0, null);
         }

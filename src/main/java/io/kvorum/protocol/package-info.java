@@ -7,7 +7,7 @@
  *   <li>{@link io.kvorum.protocol.FetchCodec}: {@code /internal/fetch}, a replica's records of some keys
  *   <li>{@link io.kvorum.protocol.DigestsCodec}: {@code /internal/digests}, the digests of the ring's sections, for
  *       anti-entropy
- *   <li>{@code BucketDigestsCodec}: {@code /internal/bucket-digests}, the digests of parts of sections
+ *   <li>{@code BucketDigestsCodec}: {@code /internal/bucket-digests} and {@code /internal/transfer-digests}, the digests of parts of sections
  *   <li>{@link io.kvorum.protocol.PurgeCodec}: {@code /internal/purge}, old tombstones to remove
  *   <li>{@link io.kvorum.protocol.ForwardCodec}: {@code /internal/coordinate}, a write for a replica to coordinate
  *   <li>{@link io.kvorum.protocol.TransferCodec}: {@code /internal/transfer}, key ranges for a new replica

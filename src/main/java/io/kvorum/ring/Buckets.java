@@ -62,17 +62,6 @@ public final class Buckets {
         return firsts[range] + (int) (position / width - ranges.start(range) / width);
     }
 
-    /** The ranges of the first buckets, or of all if there are no more than that. */
-    public KeyRanges first(int count) {
-        KeyRanges.Builder first = new KeyRanges.Builder();
-        forEach((bucket, start, end) -> {
-            if (bucket < count) {
-                first.add(start, end);
-            }
-        });
-        return first.build();
-    }
-
     /** Visits all buckets in ring order. */
     public void forEach(Visitor visitor) {
         for (int range = 0; range < ranges.count(); range++) {

@@ -89,6 +89,11 @@ public final class KeyRanges {
         return inAtLeast(2, List.of(this, other));
     }
 
+    /** The part of these ranges that lies before a position. */
+    public KeyRanges before(long position) {
+        return position == 0 ? NONE : within(new KeyRanges(0, position));
+    }
+
     public KeyRanges minus(KeyRanges other) {
         long[] starts = LongStream.concat(Arrays.stream(borders), Arrays.stream(other.borders))
                 .toArray();

@@ -8,6 +8,9 @@ final class RepairMutants {
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
     private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
     private static final String RESTARTS = "sim.repair.RestartScansTest#of_12_nodes_only_replicas_that_differ_scan";
+    private static final String PULL = "replication/transfer/DifferencePull.java";
+    private static final String PROGRESS = "replication/transfer/TransferProgress.java";
+    private static final String TRANSFERS = "sim.repair.TransferSchedulesTest#";
     private static final String ONLY_COST = "it costs work, and breaks no promise";
 
     static final List<Mutant> ALL = List.of(
@@ -51,6 +54,36 @@ final class RepairMutants {
                             "replication.transfer.RangeTransferTest",
                             "three nodes must meet, one new, one with a new disk, one away; the first seed that broke a"
                                     + " promise so was 8003051"),
+            Mutant.of("every-source-copies", "All sources of a transfer copy the same ranges.")
+                    .in(
+                            PROGRESS,
+                            "unclaimed = unclaimed.minus(claim.ranges());",
+                            "unclaimed = copies < 2 ? unclaimed : unclaimed.minus(claim.ranges());")
+                    .caughtByTest(TRANSFERS + "each_record_travels_once", ONLY_COST),
+            Mutant.of("sources-compared-at-once", "All sources send what a node on old files has missed.")
+                    .in(PROGRESS, "copies == 0 && !isComparing && ", "copies == 0 && ")
+                    .caughtByTest(TRANSFERS + "node_on_old_files_fetches_only_what_it_missed", ONLY_COST),
+            Mutant.of("differences-not-fetched", "A transfer ends with the copy from one source.")
+                    .in(PULL, "stopped || differing.isEmpty()", "true")
+                    .caughtByTest(
+                            TRANSFERS + "what_only_one_source_holds_arrives",
+                            "anti-entropy mostly brings the rest in time"),
+            Mutant.of(
+                            "offer-outlives-a-lost-disk",
+                            "Digests count although the source has lost its data since its offer.")
+                    .in(PULL, "again.offer() != null && offer.isContinuedBy(again.offer())", "true")
+                    .caughtByTest(
+                            TRANSFERS + "source_that_loses_its_disk_after_its_offer_does_not_count",
+                            "the disk must be lost between two calls"),
+            Mutant.of("copy-position-not-saved", "A restarted node has forgotten where its copy was.")
+                    .in(
+                            "node/state/StartingFiles.java",
+                            "directory.read(StateFile.COPY_POSITIONS).orElse(CopyPositions.NONE)",
+                            "CopyPositions.NONE")
+                    .caughtByTest(TRANSFERS + "copy_resumes_after_a_power_loss", ONLY_COST),
+            Mutant.of("copy-position-trusted", "A copy resumes after records that have been discarded.")
+                    .in("replication/transfer/BulkCopy.java", "present >= saved / 2 && ", "")
+                    .caughtByTest(TRANSFERS + "position_of_discarded_records_skips_nothing", ONLY_COST),
             Mutant.of("transfer-not-resumed", "A failed page starts the transfer again.")
                     .in(CURSORS, "cursorOrNull.contains(SEPARATOR)", "false")
                     .caughtByTest(SCHEDULES, ONLY_COST),

@@ -16,6 +16,8 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.replication.transfer.TransferScan;
+import io.kvorum.request.ProblemJson;
 import io.kvorum.ring.Placement;
 import io.kvorum.testing.ForgottenIncarnations;
 import io.kvorum.testing.ForgottenLevels;
@@ -55,10 +57,9 @@ class PeersTest {
     /** The pings that the test answers itself; null if all are answered at once. */
     private List<Promise<Wire.Reply>> heldPings;
 
-    private record Answer(String node, Topology topology, Buffer body) implements Wire.Reply {
-        @Override
-        public int status() {
-            return 200;
+    private record Answer(String node, Topology topology, Buffer body, int status) implements Wire.Reply {
+        Answer(String node, Topology topology, Buffer body) {
+            this(node, topology, body, 200);
         }
 
         @Override
@@ -82,7 +83,12 @@ class PeersTest {
             exchangedAt.add(call.address() + " for " + call.headers().get(InternalHeaders.RECEIVER));
         }
         Buffer body = Buffer.buffer();
-        if (call.path().equals("/internal/transfer")) {
+        if (call.path().equals("/internal/transfer")
+                && call.body().toJsonObject().containsKey("cursor")) {
+            body.appendString(
+                    "{\"type\":\"" + ProblemJson.TYPE_PREFIX + "invalid_request\",\"code\":\"invalid_request\"}");
+            return Future.succeededFuture(new Answer(answering, theirs, body, 400));
+        } else if (call.path().equals("/internal/transfer")) {
             TransferCodec.encodePage(new Slice(List.of(RECORD.line()), List.of(), null, 1), TransferPage.State.WHOLE)
                     .forEach(body::appendBytes);
         } else if (call.path().equals("/internal/replicate")) {
@@ -124,6 +130,17 @@ class PeersTest {
                 entropy);
         membership.addListener(peers);
         return peers;
+    }
+
+    @Test
+    void released_source_that_refuses_to_make_an_offer_is_asked_for_its_first_page() {
+        TransferRequest request = new TransferRequest(SELF.id(), Rings.members("node1", "node2"), Rings.members(), 0);
+
+        assertThat(peers().transfer(SOURCE, request.with(TransferScan.OFFER), null)
+                        .result()
+                        .records())
+                .containsExactly(RECORD);
+        assertThat(peers().transfer(SOURCE, request, "a/0-1").failed()).isTrue();
     }
 
     @Test

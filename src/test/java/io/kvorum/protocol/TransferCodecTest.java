@@ -8,9 +8,11 @@ import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.MalformedRecordException;
@@ -34,6 +36,23 @@ class TransferCodecTest {
         TransferCodec.encodePage(new Slice(lines, List.of(), cursor, total), State.WHOLE)
                 .forEach(body::writeBytes);
         return body.toByteArray();
+    }
+
+    @Test
+    void offers_and_the_requests_that_follow_them_survive_the_wire() throws Exception {
+        TransferOffer offer = new TransferOffer("5f3a", State.GAINING, 250_000, true);
+        TransferRequest request = new TransferRequest("node4", Rings.members("node1", "node4"), Rings.members(), 7);
+
+        assertThat(TransferCodec.decodePage(TransferCodec.encodeOffer(offer).get(0))
+                        .offer())
+                .isEqualTo(offer);
+        for (TransferScan scan : List.of(TransferScan.OFFER, TransferScan.BY_INDEX, TransferScan.after("a\"ü"))) {
+            assertThat(TransferCodec.decodeRequest(TransferCodec.encodeRequest(request.with(scan), null)))
+                    .isEqualTo(new TransferCodec.Asked(request.with(scan), null));
+        }
+        assertThat(TransferCodec.encodeRequest(request.with(TransferScan.OFFER), null))
+                .as("only fields that released nodes know")
+                .isEqualTo(TransferCodec.encodeRequest(request, "offer"));
     }
 
     @Test

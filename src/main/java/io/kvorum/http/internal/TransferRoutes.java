@@ -1,8 +1,11 @@
 package io.kvorum.http.internal;
 
+import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.NextSlice;
+import io.kvorum.bus.StorageMessages.OnlySlice;
 import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.bus.StorageMessages.SliceOrSize;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
@@ -14,9 +17,14 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferCursors;
+import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
+import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.request.RequestRules;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.KeysAfter;
+import io.kvorum.ring.RangeKeys;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.function.Predicate;
@@ -68,11 +76,36 @@ final class TransferRoutes {
                     FailureCode.NOT_READY,
                     "The source node has just started and has not yet confirmed that its data is complete");
         }
-        Predicate<String> wanted = asked.cursor() == null ? asked.request().ranges(gate::rangesOf)::contains : null;
-        TransferCursors cursors = cursors(asked.request());
+        TransferRequest request = asked.request();
+        Predicate<String> wanted = asked.cursor() == null ? wanted(request) : null;
+        TransferCursors cursors = cursors(request);
         long wait = exchange.waitMillis(deadline);
-        return bus.ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)
-                .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)))
-                .map(slice -> page(exchange, asked.request(), cursors, slice));
+        if (request.scan().equals(TransferScan.OFFER) && gate.uses(Level.INDEPENDENT_RANGES)) {
+            return ask(new OnlySlice(wanted), wait)
+                    .map(only -> only.slice() == null
+                            ? offer(exchange, cursors, only)
+                            : page(exchange, request, cursors, only.slice()));
+        }
+        return ask(new NextSlice(wanted, 0, false, cursors.placeOf(asked.cursor())), wait)
+                .map(slice -> page(exchange, request, cursors, slice));
+    }
+
+    private <A> Future<A> ask(BusMessage<A> message, long waitMillis) {
+        return bus.ask(message, waitMillis).recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
+    }
+
+    private Predicate<String> wanted(TransferRequest request) {
+        KeyRanges ranges = request.ranges(gate::rangesOf);
+        TransferScan scan = request.scan();
+        if (scan.equals(TransferScan.BY_INDEX)) {
+            return new RangeKeys(ranges, key -> true);
+        }
+        return scan.afterKey() == null ? ranges::contains : new KeysAfter(scan.afterKey(), ranges::contains);
+    }
+
+    private Answer offer(Exchange exchange, TransferCursors cursors, SliceOrSize size) {
+        gate.tellTopology(exchange);
+        return Answer.lines(TransferCodec.encodeOffer(
+                new TransferOffer(cursors.incarnation(), cursors.state(), size.records(), size.inKeyOrder())));
     }
 }

@@ -43,6 +43,7 @@ import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.repair.OpenPromises;
 import io.kvorum.replication.repair.Repair;
 import io.kvorum.replication.task.RunningTasks;
+import io.kvorum.replication.transfer.CopyPositionsFile;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.transfer.TransferListener;
 import io.kvorum.replication.watch.Watches;
@@ -127,7 +128,7 @@ public final class CoordinatorService {
         LargeReads largeReads = new LargeReads(settings.readBytes());
 
         digests = digests(settings, others);
-        RangeTransfer.Ports pulls = transferPorts(backoff, listeners);
+        RangeTransfer.Ports pulls = transferPorts(starting, backoff, listeners);
         transfer = new RangeTransfer(settings, starting.quorum(), starting.settled(), view.readGate(), pulls);
         ClusterVoters voters = new ClusterVoters(members, storage, peers(), others, config.limits());
         ClusterMoves movePorts =
@@ -228,7 +229,7 @@ public final class CoordinatorService {
         });
     }
 
-    private RangeTransfer.Ports transferPorts(Backoff backoff, Listeners listeners) {
+    private RangeTransfer.Ports transferPorts(StartingState starting, Backoff backoff, Listeners listeners) {
         return new RangeTransfer.Ports(
                 settled -> storage.save(StateFile.SETTLED, settled),
                 peers()::transfer,
@@ -237,7 +238,16 @@ public final class CoordinatorService {
                 storage::renewActor,
                 scheduler,
                 backoff,
-                listeners.transfer());
+                listeners.transfer(),
+                source -> {
+                    TransferDigests both = new TransferDigests(source, digests.sections(), storage, peers());
+                    return new Differences.Ports(digests.self(), both, both, scheduler, digests.minSections());
+                },
+                new CopyPositionsFile(
+                        starting.copyPositions(),
+                        positions -> storage.save(StateFile.COPY_POSITIONS, positions),
+                        scheduler),
+                tasks);
     }
 
     /**

@@ -260,6 +260,11 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
             return Future.failedFuture(
                     new KvorumException(FailureCode.UNAVAILABLE, "The node is still copying the requested key ranges"));
         }
+        return scanBuckets(request);
+    }
+
+    /** Computes bucket digests of whatever this node holds. */
+    Future<BucketDigests> scanBuckets(BucketDigests.Request request) {
         return ask(new StorageMessages.ScanBuckets(request));
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.node.state;
 
 import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.CleanupReports;
+import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.DataLossCheck;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
@@ -66,6 +67,7 @@ public final class StartingFiles {
                 start.foundingLevel(),
                 voterUnder(id, placement, leavesOwnCluster ? null : stored.voter(), directory),
                 directory.read(StateFile.CLEANUP_REPORTS).orElse(CleanupReports.NONE),
+                directory.read(StateFile.COPY_POSITIONS).orElse(CopyPositions.NONE),
                 stored.lostRecords(),
                 check.wasAlwaysAlone(settled),
                 check.forgotStarts(),

@@ -1,12 +1,14 @@
 package io.kvorum.node.state;
 
 import io.kvorum.cluster.CleanupReports;
+import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.replication.members.CleanupReportsCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
+import io.kvorum.replication.transfer.CopyPositionsFile;
 import io.kvorum.ring.Placement;
 import io.kvorum.storage.metadata.SealedJson;
 import io.kvorum.version.MalformedRecordException;
@@ -57,6 +59,10 @@ public record StateFile<T>(
             reports -> CleanupReportsCodec.write(reports, new SealedJson()).seal(),
             content -> CleanupReportsCodec.read(SealedJson.parse(content)),
             "The node will rebuild the file with data from the other members. No action is needed");
+
+    /** How far a transfer has come. Without the file, the node finds what it still lacks by comparing digests. */
+    public static final StateFile<CopyPositions> COPY_POSITIONS =
+            dispensable("transfer.json", CopyPositionsFile::encode, CopyPositionsFile::decode, "No action is needed");
 
     /** The settings with which the keys in the directory were placed on nodes. */
     static final StateFile<Placement> PLACEMENT = dispensable(

@@ -198,6 +198,7 @@ public final class StorageService {
                 .on(StorageMessages.ForgetLoss.class, forget -> future(metadata::forgetLoss))
                 .on(StorageMessages.RenewActor.class, renew -> renewActor())
                 .on(StorageMessages.NextSlice.class, walks::next)
+                .on(StorageMessages.OnlySlice.class, only -> walks.only(only.wanted(), store))
                 .on(StorageMessages.NextExpired.class, this::nextExpired)
                 .on(StorageMessages.ListKeys.class, list -> list(list.request()))
                 .on(

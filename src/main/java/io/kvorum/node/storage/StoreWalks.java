@@ -2,10 +2,12 @@ package io.kvorum.node.storage;
 
 import io.kvorum.bus.StorageMessages.NextSlice;
 import io.kvorum.bus.StorageMessages.Slice;
+import io.kvorum.bus.StorageMessages.SliceOrSize;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.storage.table.Selection;
+import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.Walk;
 import io.kvorum.version.RecordDigest;
 import io.vertx.core.Future;
@@ -15,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The open scans of the store, which are served slice by slice so that the store's thread is never blocked for long.
@@ -109,6 +112,14 @@ final class StoreWalks {
         throw new KvorumException(
                 FailureCode.INVALID_REQUEST,
                 "Scan cursor " + asked.cursor() + " no longer exists, so the scan must start over");
+    }
+
+    /** Starts a scan only if all records of the store fit in one slice. */
+    Future<SliceOrSize> only(Predicate<String> wanted, Store of) {
+        Future<Slice> slice = of.size() <= sliceRecords && of.bytes() <= SLICE_BYTES
+                ? next(new NextSlice(wanted, 0, false, null))
+                : Future.succeededFuture();
+        return slice.map(first -> new SliceOrSize(first, of.size(), of.isInKeyOrder()));
     }
 
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {

@@ -16,9 +16,6 @@ import java.util.Arrays;
  * search began. Records are the same if their dots and key attributes are.
  */
 public final class Differences {
-    /** How many times in a row a section must differ, because a write in progress makes it differ for a moment. */
-    private static final int PATIENT_ROUNDS = 3;
-
     private final Ports ports;
     private final String other;
     private final KeyRanges ranges;
@@ -52,8 +49,7 @@ public final class Differences {
         this.other = other;
         this.ranges = ranges;
         this.side = side;
-        // A node that looks for the other's records is receiving them, and serves no reads meanwhile.
-        this.sections = new DifferingSections(ports, other, ranges, side == Side.OWN ? PATIENT_ROUNDS : 1);
+        this.sections = new DifferingSections(ports, other, ranges, side);
     }
 
     public boolean hasNext() {
@@ -70,13 +66,7 @@ public final class Differences {
 
     /** The part of the ranges in which {@link #next} will return nothing more. It grows in ring order. */
     public KeyRanges searched() {
-        if (!hasNext()) {
-            return ranges;
-        }
-        long position = knowsSections ? buckets.position() : 0;
-        return position == 0
-                ? KeyRanges.NONE
-                : ranges.within(new KeyRanges.Builder().add(0, position).build());
+        return hasNext() ? ranges.before(knowsSections ? buckets.position() : 0) : ranges;
     }
 
     /** Stops sending requests. The future of {@link #next} may then never complete. */

@@ -1,14 +1,12 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.failure.FailureCode;
-import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -25,38 +23,21 @@ final class DifferingBuckets {
     private static final int MAX_FAN_OUT = 256;
     /** With so few records in an occupied bucket, another level saves less than it costs. */
     private static final double FEW_RECORDS = 1.5;
-    /**
-     * A search of many sections begins with so few. Its caller may turn out to be unable to use the result, as when the
-     * other node refuses reads, and little is wasted then.
-     */
-    private static final int FIRST_SECTIONS = 16;
+    /** The same for records that are to be transferred, where each surplus one is sent rather than just compared. */
+    private static final double FEW_TO_TRANSFER = 1.1;
 
-    private static final int MANY_SECTIONS = 1_024;
-
-    private static final int ATTEMPTS = 5;
-    private static final long RETRY_MILLIS = 1_000;
-
-    private final String self;
     private final String other;
     private final Differences.Side side;
-    private final BucketDigests.Source nodes;
-    private final Scheduler scheduler;
+    private final BucketScans scans;
     /** The batches that have yet to be compared, in ring order. */
     private final Deque<Buckets> pending = new ArrayDeque<>();
 
-    private boolean stopped;
-
     /** Prepares a search of these parts of sections. */
     DifferingBuckets(Differences.Ports ports, String other, Differences.Side side, KeyRanges ranges) {
-        this.self = ports.self();
         this.other = other;
         this.side = side;
-        this.nodes = ports.buckets();
-        this.scheduler = ports.scheduler();
-        Buckets sections = Sections.within(ranges);
-        KeyRanges first = sections.count() < MANY_SECTIONS ? KeyRanges.NONE : sections.first(FIRST_SECTIONS);
-        descend(Sections.within(ranges.minus(first)));
-        descend(Sections.within(first));
+        this.scans = new BucketScans(ports);
+        descend(Sections.within(ranges));
     }
 
     boolean hasNext() {
@@ -71,13 +52,12 @@ final class DifferingBuckets {
     /** Compares the next batch, and yields the differing ranges that need no further narrowing. */
     Future<KeyRanges> next() {
         Buckets batch = pending.getFirst();
-        BucketDigests.Request begin = new BucketDigests.Request(batch, 0);
         // This node begins its scan once the other node has agreed to scan. The two scans run concurrently, because a
         // write between them would look like a difference.
-        return nodes.ask(other, begin)
+        return scans.begin(other, batch)
                 .compose(begun -> {
-                    Future<BucketDigests> others = finish(other, begun);
-                    Future<BucketDigests> own = nodes.ask(self, begin).compose(first -> finish(self, first));
+                    Future<BucketDigests> others = scans.finish(other, begun);
+                    Future<BucketDigests> own = scans.own(batch);
                     return Future.all(own, others).compose(both -> compare(own.result(), others.result()));
                 })
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
@@ -88,7 +68,7 @@ final class DifferingBuckets {
 
     /** Stops sending requests. The future of {@link #next} may then never complete. */
     void stop() {
-        stopped = true;
+        scans.stop();
     }
 
     /** Puts the children of these buckets before the other pending batches. */
@@ -121,9 +101,10 @@ final class DifferingBuckets {
      * hold too many. Records that only the counterpart has do not count.
      */
     private KeyRanges differing(Buckets batch, BucketDigests holder, BucketDigests counterpart) {
-        long occupied =
-                Arrays.stream(holder.digests()).filter(digest -> digest != 0).count();
-        boolean isNarrow = holder.records() <= FEW_RECORDS * occupied || batch.width() == 1;
+        boolean isNarrow = batch.width() == 1
+                || (side == Differences.Side.OWN
+                        ? hasAtMost(FEW_RECORDS, holder)
+                        : hasAtMost(FEW_TO_TRANSFER, holder) && hasAtMost(FEW_TO_TRANSFER, counterpart));
         KeyRanges.Builder found = new KeyRanges.Builder();
         KeyRanges.Builder wide = new KeyRanges.Builder();
         batch.forEach((bucket, start, end) -> {
@@ -137,27 +118,11 @@ final class DifferingBuckets {
         return found.build();
     }
 
-    private Future<BucketDigests> finish(String node, BucketDigests begun) {
-        return Future.future(finished -> poll(node, begun, 0, finished));
-    }
-
-    private void poll(String node, BucketDigests last, int failures, Promise<BucketDigests> finished) {
-        if (last.digests() != null) {
-            finished.complete(last);
-            return;
-        }
-        scheduler.after(failures == 0 ? DifferingSections.COUNTING_MILLIS : RETRY_MILLIS, () -> {
-            if (stopped) {
-                return;
-            }
-            nodes.ask(node, new BucketDigests.Request(null, last.scan()))
-                    .onComplete(next -> poll(node, next, 0, finished), failure -> {
-                        if (failures + 1 < ATTEMPTS && ReplicaFailures.mayPass(failure)) {
-                            poll(node, last, failures + 1, finished);
-                        } else {
-                            finished.fail(failure);
-                        }
-                    });
-        });
+    private static boolean hasAtMost(double perOccupiedBucket, BucketDigests buckets) {
+        return buckets.records()
+                <= perOccupiedBucket
+                        * Arrays.stream(buckets.digests())
+                                .filter(digest -> digest != 0)
+                                .count();
     }
 }

@@ -13,6 +13,9 @@ import java.util.BitSet;
  * the part of each section that both nodes replicate, so equal replicas have no differing section.
  */
 final class DifferingSections {
+    /** How many times in a row a section must differ. A write in progress makes a section differ for a moment. */
+    private static final int ROUNDS = 3;
+
     private static final long BETWEEN_ROUNDS_MILLIS = 500;
     /**
      * The pause between requests for digests that are not ready. Each request makes the node compute for a few
@@ -25,7 +28,7 @@ final class DifferingSections {
     private final DigestSource nodes;
     private final Scheduler scheduler;
     private final Buckets shared;
-    private final int maxRounds;
+    private final Differences.Side side;
     /** The buckets that have differed in every round. */
     private final BitSet differing = new BitSet();
 
@@ -34,17 +37,13 @@ final class DifferingSections {
     private int rounds;
     private boolean stopped;
 
-    /**
-     * Prepares a search of the ranges that both nodes replicate.
-     *
-     * @param maxRounds how many times in a row a section must differ
-     */
-    DifferingSections(Differences.Ports ports, String other, KeyRanges ranges, int maxRounds) {
+    /** Prepares a search of the ranges that both nodes replicate. */
+    DifferingSections(Differences.Ports ports, String other, KeyRanges ranges, Differences.Side side) {
         this.self = ports.self();
         this.other = other;
         this.nodes = ports.sections();
         this.scheduler = ports.scheduler();
-        this.maxRounds = maxRounds;
+        this.side = side;
         this.shared = Sections.within(ranges);
         differing.set(0, shared.count());
     }
@@ -62,7 +61,7 @@ final class DifferingSections {
     }
 
     private void ask() {
-        if (rounds == maxRounds || differing.isEmpty()) {
+        if (rounds == ROUNDS || differing.isEmpty()) {
             found.complete(differingRanges());
             return;
         }
@@ -89,12 +88,17 @@ final class DifferingSections {
             return;
         }
         for (int bucket = differing.nextSetBit(0); bucket >= 0; bucket = differing.nextSetBit(bucket + 1)) {
-            if (own[bucket] == others[bucket]) {
+            if (own[bucket] == others[bucket] || (side == Differences.Side.OTHER && others[bucket] == 0)) {
                 differing.clear(bucket);
             }
         }
+        if (side == Differences.Side.OTHER) {
+            // A node that fetches the other's records serves no reads meanwhile, so it does not wait for writes to end.
+            found.complete(differingRanges());
+            return;
+        }
         rounds++;
-        after(maxRounds == 1 ? 0 : BETWEEN_ROUNDS_MILLIS, this::ask);
+        after(BETWEEN_ROUNDS_MILLIS, this::ask);
     }
 
     private void await(String node) {

@@ -7,6 +7,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.task.TaskKind;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
@@ -32,6 +33,9 @@ public final class MoveCopy {
     private KeyRanges wanted = KeyRanges.NONE;
     /** The absent members for which {@link #pulls} were chosen; null before the first call of {@link #follow}. */
     private List<String> absent;
+
+    /** Null while nothing is left to copy. */
+    private TransferProgress progress;
 
     private boolean lacksRoom;
 
@@ -74,15 +78,7 @@ public final class MoveCopy {
                     lacksRoom |= ReplicaFailures.isFull(refusal);
                     whenChanged.run();
                 });
-        this.ports = new RangeTransfer.Ports(
-                ports.store(),
-                ports.source(),
-                merge,
-                ports.inheritHorizon(),
-                ports.renewActor(),
-                ports.scheduler(),
-                ports.backoff(),
-                ports.listener());
+        this.ports = ports.withMerge(merge);
     }
 
     /**
@@ -102,17 +98,41 @@ public final class MoveCopy {
         KeyRanges more = wanted(layout).minus(wanted);
         wanted = wanted.plus(more);
         TransferRequest request = new TransferRequest(self, move.members(), RingMembers.NONE, move.epoch(), more);
+        if (!more.isEmpty()) {
+            beginTask(layout.ring());
+            progress.want(more, layout.ring().rangesOf(self));
+        }
+        TransferRun.Wanted records = new TransferRun.Wanted(request, more, progress);
         List<Pull> added = new ArrayList<>();
         for (Member source : topology.members()) {
             KeyRanges held = layout.ring().rangesOf(source.id()).within(more);
             if (!held.isEmpty() && !source.id().equals(self) && !absent.contains(source.id())) {
-                TransferRun.Sources one = new TransferRun.Sources(request, List.of(source), 1);
-                added.add(new Pull(source, held, new TransferRun(one, ports, member, whenChanged)));
+                TransferRun.Sources one = new TransferRun.Sources(records, List.of(source), 1);
+                added.add(new Pull(source, held, new TransferRun(one, ports, member, this::pullEnded)));
             }
         }
         pulls.addAll(added);
         added.forEach(pull -> pull.run.start());
+        endTaskIfDone();
         return added;
+    }
+
+    private void beginTask(Ring ring) {
+        if (progress == null) {
+            progress = new TransferProgress(TaskKind.MOVE, ring::rangesOf, ports);
+        }
+    }
+
+    private void pullEnded() {
+        endTaskIfDone();
+        whenChanged.run();
+    }
+
+    private void endTaskIfDone() {
+        if (progress != null && state() == Readiness.Copy.DONE) {
+            progress.finish();
+            progress = null;
+        }
     }
 
     /**
@@ -133,6 +153,9 @@ public final class MoveCopy {
 
     public void stop() {
         pulls.forEach(pull -> pull.run.stop());
+        if (progress != null) {
+            progress.abandon();
+        }
     }
 
     public Move move() {
@@ -147,6 +170,11 @@ public final class MoveCopy {
     /** The number of records received so far, from all sources together. */
     public long records() {
         return pulls.stream().mapToLong(pull -> pull.run.records()).sum();
+    }
+
+    /** An estimate of how much has been copied from sources that made offers, from 0 to 1. */
+    public double share() {
+        return progress == null ? 1 : progress.share();
     }
 
     public Readiness.Copy state() {

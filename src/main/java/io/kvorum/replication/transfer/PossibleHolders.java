@@ -25,6 +25,7 @@ final class PossibleHolders {
     /** The possible holders that have delivered, but may lack writes that they acknowledged. */
     private final Map<String, KeyRanges> incomplete = new TreeMap<>();
 
+    private final Map<String, KeyRanges> all;
     private final int mayMiss;
     private KeyRanges given = KeyRanges.NONE;
 
@@ -64,6 +65,12 @@ final class PossibleHolders {
                                     .toList())));
         }
         silent.remove(self);
+        all = Map.copyOf(silent);
+    }
+
+    /** The ranges that a node may hold. */
+    KeyRanges rangesOf(String node) {
+        return all.getOrDefault(node, KeyRanges.NONE);
     }
 
     /** Whether a node that has not delivered yet may hold any of these keys. */

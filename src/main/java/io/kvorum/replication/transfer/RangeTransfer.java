@@ -11,6 +11,9 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
+import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
@@ -44,6 +47,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     private Topology current;
     private Ring currentRing;
     private TransferRun run;
+    /** The progress of the latest run. */
+    private TransferProgress progress;
     /** The placement under which the run's ranges are this node's. */
     private Placement runPlacement;
 
@@ -61,6 +66,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * @param inheritHorizon adopts a source's purge horizon, and completes when that is on disk
      * @param renewActor makes this node mint under a new actor from the next write on
      * @param backoff how long to wait before a failed source is asked again
+     * @param digests gives the digests of this node and of a source that has made an offer
      */
     public record Ports(
             TopologyStore store,
@@ -70,7 +76,25 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             Runnable renewActor,
             Scheduler scheduler,
             Backoff backoff,
-            TransferListener listener) {}
+            TransferListener listener,
+            Function<Member, Differences.Ports> digests,
+            CopyPositionsFile positions,
+            Tasks tasks) {
+        Ports withMerge(Function<List<Record>, Future<Void>> other) {
+            return new Ports(
+                    store,
+                    source,
+                    other,
+                    inheritHorizon,
+                    renewActor,
+                    scheduler,
+                    backoff,
+                    listener,
+                    digests,
+                    positions,
+                    tasks);
+        }
+    }
 
     /**
      * Creates the subsystem without starting a transfer.
@@ -200,6 +224,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     public void stop() {
         if (run != null) {
             run.stop();
+            progress.abandon();
         }
     }
 
@@ -391,8 +416,11 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         boolean avoidsDeparted = hasLost
                 && settings.retention().isLimited()
                 && currentRing.placement().n() > 1;
-        TransferRun.Sources successors = w() > 1 || avoidsDeparted ? successors(request, sources) : null;
-        run = new TransferRun(request, sources, needed, successors, suffices, ports, this::member, this::received);
+        progress = new TransferProgress(hasLost ? TaskKind.REBUILD : TaskKind.TRANSFER, holders::rangesOf, ports);
+        progress.want(wanted, KeyRanges.NONE);
+        TransferRun.Wanted all = new TransferRun.Wanted(request, wanted, progress);
+        TransferRun.Sources successors = w() > 1 || avoidsDeparted ? successors(all, sources) : null;
+        run = new TransferRun(all, sources, needed, successors, suffices, ports, this::member, this::received);
         runPlacement = currentRing.placement();
         if (avoidsDeparted && successors != null) {
             run.deferDeparted();
@@ -422,14 +450,16 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * members have the write once they all hold their ranges, and any set of all but W - 2 of the members includes one
      * of them. With W = 1 no other member need have the write, and the departed node may be its only holder.
      */
-    private TransferRun.Sources successors(TransferRequest request, List<Member> sources) {
+    private TransferRun.Sources successors(TransferRun.Wanted all, List<Member> sources) {
+        TransferRequest request = all.request();
+        TransferRequest settledNow =
+                new TransferRequest(request.node(), request.members(), request.held(), current.epoch(), request.keys());
         List<Member> members =
                 sources.stream().filter(source -> current.isMember(source.id())).toList();
         return members.isEmpty()
                 ? null
                 : new TransferRun.Sources(
-                        new TransferRequest(
-                                request.node(), request.members(), request.held(), current.epoch(), request.keys()),
+                        new TransferRun.Wanted(settledNow, all.ranges(), all.progress()),
                         members,
                         Math.max(1, members.size() - Math.max(0, w() - 2)));
     }
@@ -446,6 +476,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
 
     private void received() {
         ports.listener().finished(current, run.records());
+        progress.finish();
         settle(current);
     }
 

@@ -11,8 +11,9 @@ import java.util.Locale;
  * @param cursor requests the next page; null on the last page
  * @param total the number of records in all pages; known only on the last page
  * @param state how complete the source's records are; null except on the last page
+ * @param offer what the source says instead of sending a first page; otherwise null
  */
-public record TransferPage(List<Record> records, String cursor, long total, State state) {
+public record TransferPage(List<Record> records, String cursor, long total, State state, TransferOffer offer) {
     /** Whether the source has all the keys that were ever assigned to it, up to the epoch in the request. */
     public enum State {
         /** The source has all those keys, or has handed them over. */
@@ -45,6 +46,19 @@ public record TransferPage(List<Record> records, String cursor, long total, Stat
 
     public TransferPage {
         records = List.copyOf(records);
+    }
+
+    public TransferPage(List<Record> records, String cursor, long total, State state) {
+        this(records, cursor, total, state, null);
+    }
+
+    public static TransferPage of(TransferOffer offer) {
+        return new TransferPage(List.of(), null, 0, null, offer);
+    }
+
+    /** The size of the records as lines. */
+    long bytes() {
+        return records.stream().mapToLong(record -> record.line().length).sum();
     }
 
     /**

@@ -15,12 +15,26 @@ import java.util.function.BiFunction;
  * @param since the epoch up to which a source must have settled to count, at least 0. The node does not ask nodes that
  *     had left by then
  * @param keys the ranges themselves if the cluster has had a move, because the wire format does not carry the rings'
- *     zones; otherwise null
+ *     zones, or if only a part is requested; otherwise null
  */
-public record TransferRequest(String node, RingMembers members, RingMembers held, long since, KeyRanges keys) {
+public record TransferRequest(
+        String node, RingMembers members, RingMembers held, long since, KeyRanges keys, TransferScan scan) {
+    public TransferRequest(String node, RingMembers members, RingMembers held, long since, KeyRanges keys) {
+        this(node, members, held, since, keys, TransferScan.ALL);
+    }
+
     /** Creates the request for a cluster that has never had a move. */
     public TransferRequest(String node, RingMembers members, RingMembers held, long since) {
         this(node, members, held, since, null);
+    }
+
+    public TransferRequest with(TransferScan other) {
+        return of(keys, other);
+    }
+
+    /** The request for a part of the ranges. */
+    TransferRequest of(KeyRanges part, TransferScan how) {
+        return new TransferRequest(node, members, held, since, part, how);
     }
 
     /**

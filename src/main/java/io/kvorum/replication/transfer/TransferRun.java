@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ import java.util.function.Predicate;
 /**
  * One pull of key ranges from all sources in parallel. Each source has one page in flight, and is asked for the next
  * page once the previous page is on this node's disk. A failed page is requested again after a backoff. The pull from a
- * source starts over only if its cursor is invalid ({@link TransferCursors}).
+ * source starts over only if its cursor is invalid ({@link TransferCursors}). A large source makes an offer instead of
+ * sending pages, and a {@link DifferencePull} then fetches what this node lacks.
  *
  * <p>If only unresponsive departed nodes are missing, the members are asked a second time. By now they may have
  * received everything that the departed nodes had, while their first delivery may predate that.
@@ -27,7 +29,7 @@ final class TransferRun {
      */
     private static final int GIVE_UP_ATTEMPTS = 60;
 
-    private final TransferRequest request;
+    private final Wanted wanted;
     private final Map<String, Pull> pulls = new TreeMap<>();
     private final RangeTransfer.Ports ports;
     private final Function<String, Member> member;
@@ -68,6 +70,10 @@ final class TransferRun {
         private boolean receiving;
         /** Whether the source has left, and is asked only if the members cannot stand in for it. */
         private boolean deferred;
+        /** The latest attempt to follow an offer; null if the source has made none. */
+        private DifferencePull differences;
+        /** The last offer whose records have all arrived; null if there is none. */
+        private TransferOffer fulfilled;
 
         Pull(Member lastKnown) {
             this.lastKnown = lastKnown;
@@ -75,13 +81,21 @@ final class TransferRun {
     }
 
     /**
+     * The records that a run asks for.
+     *
+     * @param ranges the ranges that the request describes
+     * @param progress shared with the other runs of the same transfer
+     */
+    record Wanted(TransferRequest request, KeyRanges ranges, TransferProgress progress) {}
+
+    /**
      * A set of members of which enough must deliver: the stand-ins for departed nodes, or the sources of a move.
      *
-     * @param request a request under which a member counts only if it holds all its ranges under the current member
+     * @param wanted has a request under which a member counts only if it holds all its ranges under the current member
      *     list
      * @param needed how many of the members must deliver
      */
-    record Sources(TransferRequest request, List<Member> members, int needed) {}
+    record Sources(Wanted wanted, List<Member> members, int needed) {}
 
     /**
      * Creates the run without sending anything.
@@ -94,7 +108,7 @@ final class TransferRun {
      * @param whenReceived called once, when enough sources have delivered
      */
     TransferRun(
-            TransferRequest request,
+            Wanted wanted,
             List<Member> sources,
             int needed,
             Sources successors,
@@ -102,7 +116,7 @@ final class TransferRun {
             RangeTransfer.Ports ports,
             Function<String, Member> member,
             Runnable whenReceived) {
-        this.request = request;
+        this.wanted = wanted;
         this.needed = needed;
         this.successors = successors;
         this.suffices = suffices;
@@ -115,7 +129,7 @@ final class TransferRun {
 
     /** Creates a run in which a source counts only if it holds all its ranges. */
     TransferRun(Sources sources, RangeTransfer.Ports ports, Function<String, Member> member, Runnable whenReceived) {
-        this.request = sources.request();
+        this.wanted = sources.wanted();
         this.needed = sources.needed();
         this.successors = null;
         this.suffices = (node, state) -> false;
@@ -127,7 +141,7 @@ final class TransferRun {
     }
 
     TransferRequest request() {
-        return request;
+        return wanted.request();
     }
 
     /** Whether enough sources have delivered everything. The remaining sources are still asked. */
@@ -174,6 +188,7 @@ final class TransferRun {
     }
 
     void start() {
+        pulls.keySet().forEach(wanted.progress()::expect);
         pulls.values().stream().filter(pull -> !pull.deferred).toList().forEach(this::next);
         endWhenReceived();
     }
@@ -189,6 +204,10 @@ final class TransferRun {
 
     void stop() {
         stopped = true;
+        // Stopping one pull gives its turn to the next, which may already have sent a request when it is stopped too.
+        List.copyOf(pulls.values()).stream()
+                .filter(pull -> pull.differences != null)
+                .forEach(pull -> pull.differences.stop());
         if (instead != null) {
             instead.stop();
         }
@@ -201,11 +220,28 @@ final class TransferRun {
         Member current = member.apply(pull.lastKnown.id());
         Member source = current == null ? pull.lastKnown : current;
         ports.source()
-                .next(source, request, pull.cursor)
+                .next(source, pull.cursor == null ? request().with(TransferScan.OFFER) : request(), pull.cursor)
+                .compose(page -> stopped || page.offer() == null
+                        ? Future.succeededFuture(page)
+                        : follow(pull, source, page.offer()))
                 .compose(page -> stopped
                         ? Future.succeededFuture(page)
                         : take(source, page).map(page))
                 .onComplete(page -> merged(pull, page), failure -> failed(pull, failure));
+    }
+
+    /** Fetches what this node lacks of the offered records, and yields an empty last page. */
+    private Future<TransferPage> follow(Pull pull, Member source, TransferOffer offer) {
+        if (pull.fulfilled != null && pull.fulfilled.isContinuedBy(offer)) {
+            // The source is still receiving. Comparing with it again pays only once it has finished.
+            return Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()));
+        }
+        pull.differences = new DifferencePull(source, wanted, offer, ports, count -> {
+            records += count;
+            ports.listener().received(count);
+            pull.failures = count > 0 ? 0 : pull.failures;
+        });
+        return pull.differences.start().onSuccess(last -> pull.fulfilled = offer);
     }
 
     /**
@@ -230,7 +266,7 @@ final class TransferRun {
         pull.cursor = page.cursor();
         if (page.cursor() != null) {
             pull.failures = pull.firstPages - 1;
-            next(pull);
+            wanted.progress().advanced(page.bytes()).onSuccess(allowed -> next(pull));
         } else if (page.total() != pull.count) {
             failed(
                     pull,
@@ -249,6 +285,8 @@ final class TransferRun {
                 whenIncomplete.run();
             }
             pulls.remove(pull.lastKnown.id());
+            wanted.progress().delivered(pull.lastKnown.id());
+            wanted.progress().advanced(page.bytes());
             endWhenReceived();
         }
     }

@@ -5,7 +5,8 @@
  *   <li>The <em>settled</em> topology is the last one under which the node is known to hold all its ranges.
  *       {@code Holdings} computes which ranges the node has gained since, and which nodes may have them.
  *   <li>The node stops serving reads of those ranges ({@code ReadGate}), and takes a new actor.
- *   <li>It pulls from all sources in parallel, page by page ({@code TransferRun}).
+ *   <li>It pulls from all sources in parallel, page by page ({@code TransferRun}). A large source sends only the
+ *       records that this node lacks ({@code DifferencePull}).
  *   <li>Once enough sources have delivered everything, it serves reads again and saves the topology as settled. It
  *       keeps pulling from the remaining sources in the background.
  * </ol>
@@ -26,7 +27,8 @@
  *       ({@code MovedReplicas}). A departed source whose level is too low cannot learn the topology, so it delivers its
  *       records but does not count.
  *   <li>All pages of a pull come from one incarnation and state of the source ({@code TransferCursors}). A page that is
- *       requested again is read again, so no record is in transit for longer than one call.
+ *       requested again is read again, so no record is in transit for longer than one call. The same holds for the
+ *       digests that let a pull skip records ({@code TransferOffer}).
  *   <li>After a switch, a node holds its ranges only if its settled topology names that move. A replica of the next
  *       layout that has lost data serves no reads until the move has ended, because it cannot know which layout to ask.
  * </ol>

@@ -289,6 +289,11 @@ public final class DiskStore implements Store {
         return walk(selection, null);
     }
 
+    @Override
+    public boolean isInKeyOrder() {
+        return true;
+    }
+
     private Walk walk(Selection selection, byte[] firstRow) {
         return new Walk() {
             private byte[] cursor = firstRow;

@@ -3,6 +3,7 @@ package io.kvorum.storage.disk;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.KeysAfter;
 import io.kvorum.ring.RangeKeys;
 import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.Selection;
@@ -104,6 +105,8 @@ final class Slice {
             to = Rows.time(Rows.kind(Expired.TOMBSTONES), selection.deletedBefore());
         } else if (selection.keys() instanceof RangeKeys keys) {
             return inRanges(keys.ranges(), cursor, showing(keys.filter(), lines));
+        } else if (selection.keys() instanceof KeysAfter keys) {
+            from = Rows.record(keys.key());
         }
         return records(cursor == null ? from : cursor, to, selection.keys(), lines);
     }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * The conditions that select the records of a {@link Walk}. A store may use an index for any of them.
  *
  * @param keys the key filter, which may be called from any thread. A {@link RangeKeys} also gives the keys' ranges on
- *     the ring
+ *     the ring, and a {@link io.kvorum.ring.KeysAfter} where they begin
  * @param reservedOnly selects only keys that have a Paxos promise
  * @param deletedBefore unless 0, selects only records that have no current value and were written before this time, in
  *     epoch milliseconds

@@ -111,6 +111,11 @@ public interface Store {
     /** Starts a scan of the selected records. */
     Walk walk(Selection selection);
 
+    /** Whether a scan that uses no index visits the records in key order. */
+    default boolean isInKeyOrder() {
+        return false;
+    }
+
     /** Returns the prefetcher, which loads into memory what later calls will read. */
     Prefetcher prefetcher();
 

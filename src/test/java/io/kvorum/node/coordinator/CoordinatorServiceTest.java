@@ -9,6 +9,7 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.RenewActor;
 import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.ClusterClock;
+import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
@@ -78,6 +79,7 @@ class CoordinatorServiceTest {
                         1,
                         null,
                         CleanupReports.NONE,
+                        CopyPositions.NONE,
                         false,
                         false,
                         false,

@@ -89,7 +89,7 @@ class DifferingBucketsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 7", "30000, 50000000, 2, 9", "400000, 50000000, 2, 60"})
+    @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 3", "30000, 50000000, 2, 6", "400000, 50000000, 2, 60"})
     void few_scans_leave_few_records_for_each_missed_write(int writes, int keys, long maxPerWrite, int maxScans) {
         miss(writes, keys);
 

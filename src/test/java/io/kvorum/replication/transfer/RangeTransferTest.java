@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
@@ -14,6 +15,7 @@ import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Keys;
+import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Topologies;
 import io.kvorum.testing.Versions;
@@ -37,6 +39,7 @@ class RangeTransferTest {
 
     private final VirtualTime time = new VirtualTime();
     private final ReadGate readGate = new ReadGate("node4");
+    private final RecordedTasks tasks = new RecordedTasks();
     private final List<Call> calls = new ArrayList<>();
     private final List<Topology> saved = new ArrayList<>();
     private final List<Record> merged = new ArrayList<>();
@@ -116,7 +119,13 @@ class RangeTransferTest {
                         () -> renewals++,
                         time.scheduler(),
                         new Backoff(100, 400, () -> 0),
-                        new Events()));
+                        new Events(),
+                        source -> {
+                            throw new AssertionError("No source makes an offer");
+                        },
+                        new CopyPositionsFile(
+                                CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
+                        tasks));
     }
 
     private static Ring ring(Topology topology) {

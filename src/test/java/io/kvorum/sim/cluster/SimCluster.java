@@ -13,6 +13,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.protocol.TransferCodec;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
@@ -145,10 +146,12 @@ public final class SimCluster implements SimWire.WireSpy {
     private void countScans(Wire.Call call) {
         if (call.path().equals("/internal/bucket-digests")) {
             coverage.count("sections split");
+        } else if (call.path().equals("/internal/transfer-digests")) {
+            coverage.count("transfer compared buckets");
         } else if (call.path().equals("/internal/reserved")) {
             coverage.count("page of reserved keys asked");
         } else if (call.path().equals("/internal/transfer")) {
-            String cursor = call.body().toJsonObject().getString("cursor");
+            String cursor = TransferCodec.decodeRequest(call.body().getBytes()).cursor();
             if (cursor != null && !pagesAskedFor.add(cursor)) {
                 coverage.count("transfer page repeated");
             }

@@ -216,6 +216,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     @Override
     public void received(int records) {
         coverage.count("range transfer page");
+        coverage.add("record transferred", records);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.TransferCodec;
 import io.kvorum.sim.runtime.SimLoop;
 import io.kvorum.sim.runtime.SimNetwork;
 import io.kvorum.sim.runtime.SimTime;
@@ -115,7 +116,7 @@ final class SimWire implements Wire {
     /** Transfers are too short to meet the faults of a run often. Only those of {@link Tuning#asIfLarge} have a second page. */
     private boolean cuts(Call call) {
         return call.path().equals(PeerCalls.TRANSFER.route().path())
-                && call.body().toJsonObject().containsKey("cursor")
+                && TransferCodec.decodeRequest(call.body().getBytes()).cursor() != null
                 && ++laterPages % PAGES_PER_CUT == 0;
     }
 

@@ -113,6 +113,13 @@ public final class MoveScript {
         return new MoveScript(founders).found();
     }
 
+    /** Founders at rest, in a cluster that stays at this level. */
+    public static MoveScript atLevel(int level, int founders) {
+        return new MoveScript(founders)
+                .configure("{\"cluster\":{\"maxLevel\":" + level + "}}")
+                .found();
+    }
+
     /** Six founders at rest: 1 and 4 are in the zone z1, 2 and 5 in z2, 3 and 6 in z3. */
     static MoveScript ofThreeZones() {
         return new MoveScript(6).nameZones().found();
@@ -235,6 +242,10 @@ public final class MoveScript {
     /** From now on the calls that match wait for {@link #release}. */
     public void hold(String pattern) {
         held = Pattern.compile(pattern);
+    }
+
+    public boolean holdsCalls() {
+        return !waiting.isEmpty();
     }
 
     /** Sends the calls that wait, and holds no more. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.sim.cluster.Tuning;
@@ -31,7 +32,16 @@ class RepairSchedulesTest {
     private MoveScript script;
 
     private void found(int nodes) {
-        script = MoveScript.of(nodes);
+        found(MoveScript.of(nodes), nodes);
+    }
+
+    /** Below level 7, each source of a transfer sends all its records. */
+    private void foundWithoutOffers(int nodes) {
+        found(MoveScript.atLevel(6, nodes), nodes);
+    }
+
+    private void found(MoveScript founded, int nodes) {
+        script = founded;
         for (int number = 1; number <= nodes; number++) {
             script.kill(number);
             start(number);
@@ -101,6 +111,34 @@ class RepairSchedulesTest {
                 .isBetween(1L, 6L);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("long")
+    void anti_entropy_continues_with_the_rest_after_a_restart(int restarted) {
+        found(2);
+        script.drop(".* digests");
+        KEYS.forEach(key -> script.plant(key, "v", 1));
+        LongSupplier missing = () -> KEYS.stream()
+                .filter(key -> script.holders(key, "v", 2).isEmpty())
+                .count();
+        script.drop("");
+        script.until("half of the repairs", () -> missing.getAsLong() < KEYS.size() / 2);
+        script.drop(".* (digests|fetch|replicate)");
+
+        script.kill(restarted);
+        start(restarted);
+        script.pass(20_000);
+        long left = missing.getAsLong();
+        AntiEntropy ofHolder = script.node(1).process().coordinator().repair().antiEntropy();
+        long before = ofHolder.comparedRecords();
+        script.drop("");
+        script.until("the end", () -> !ofHolder.isDue("node2"));
+
+        assertThat(left).isPositive();
+        assertThat(missing.getAsLong()).isZero();
+        assertThat(ofHolder.comparedRecords() - before).isEqualTo(left);
+    }
+
     /** A call that is held until it has timed out still reaches the source, and only its answer is lost. */
     private void cutThreeTimes() {
         for (int cut = 0; cut < 3; cut++) {
@@ -114,7 +152,7 @@ class RepairSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void node_with_a_new_disk_receives_each_page_once_although_calls_are_cut(int receiver) {
-        found(2);
+        foundWithoutOffers(2);
         KEYS.forEach(key -> script.plant(key, "v", 1, 2));
         long before = pages();
         loseDisk(receiver);
@@ -129,7 +167,7 @@ class RepairSchedulesTest {
     @Test
     @Tag("long")
     void copy_for_a_move_receives_each_page_once_although_calls_are_cut() {
-        found(3);
+        foundWithoutOffers(3);
         KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
         script.wish(1, 2, 4);
         long before = pages();
@@ -164,7 +202,7 @@ class RepairSchedulesTest {
 
     @Test
     void cursor_from_before_a_restart_does_not_lead_into_another_walk() {
-        found(2);
+        foundWithoutOffers(2);
         KEYS.forEach(key -> script.plant(key, "v", 1, 2));
         script.drop(".* (transfer|digests)");
         loseDisk(2);
@@ -188,7 +226,7 @@ class RepairSchedulesTest {
 
     @Test
     void pages_from_before_the_source_held_its_ranges_do_not_count() {
-        found(3);
+        foundWithoutOffers(3);
         KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
         script.drop("1>3 transfer|.* digests");
         loseDisk(1);

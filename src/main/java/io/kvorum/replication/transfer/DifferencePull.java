@@ -1,0 +1,181 @@
+package io.kvorum.replication.transfer;
+
+import io.kvorum.cluster.CopyPositions;
+import io.kvorum.cluster.Member;
+import io.kvorum.replication.repair.BucketScans;
+import io.kvorum.replication.repair.Differences;
+import io.kvorum.ring.KeyRanges;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/**
+ * One attempt to get everything that a large source holds in some key ranges, while fetching only what this node
+ * lacks. The steps:
+ *
+ * <ol>
+ *   <li>Copy in bulk the ranges that this node has hardly any records of, and that no other source is copying.
+ *   <li>When no other source is busy, compare digests, and fetch the ranges in which the source has other records.
+ *   <li>Ask for a second offer, which proves that the digests came from the incarnation and state of the first.
+ * </ol>
+ *
+ * <p>Only the last two steps are needed for safety. A failed attempt loses nothing, because the next one finds the
+ * records that have arrived.
+ */
+final class DifferencePull {
+    /** Keeps a request small. The source remembers the ranges of its last scans. */
+    private static final int MAX_RANGES = 16_384;
+    /** How long an incomplete source leaves to the others to claim ranges, so that it does not send them first. */
+    private static final long INCOMPLETE_WAITS_MILLIS = 1_000;
+
+    private final Member source;
+    private final TransferRun.Wanted wanted;
+    private final TransferOffer offer;
+    private final TransferProgress progress;
+    private final RangeTransfer.Ports ports;
+    private final Differences.Ports digests;
+    private final IntConsumer whenReceived;
+    private final Promise<Void> compared = Promise.promise();
+    private Runnable stopStep = () -> {};
+    private Runnable stopSearch = () -> {};
+    /** Gives up the claim or the turn that this pull holds, which it has or has not finished using. */
+    private Consumer<Boolean> release = failed -> {};
+
+    private boolean stopped;
+
+    /** @param whenReceived told the number of records in each page that has reached the disk */
+    DifferencePull(
+            Member source,
+            TransferRun.Wanted wanted,
+            TransferOffer offer,
+            RangeTransfer.Ports ports,
+            IntConsumer whenReceived) {
+        this.source = source;
+        this.wanted = wanted;
+        this.offer = offer;
+        this.progress = wanted.progress();
+        this.ports = ports;
+        this.digests = ports.digests().apply(source);
+        this.whenReceived = whenReceived;
+    }
+
+    /** Yields an empty last page with the source's state, once all its records are on this node's disk. */
+    Future<TransferPage> start() {
+        if (offer.state() == TransferPage.State.WHOLE) {
+            copyOr(() -> progress.whenIdle(() -> copyOr(this::compare)));
+        } else {
+            ports.scheduler().after(INCOMPLETE_WAITS_MILLIS, () -> progress.whenIdle(this::compare));
+        }
+        return compared.future()
+                .compose(all -> ports.source().next(source, wanted.request().with(TransferScan.OFFER), null))
+                .compose(again -> again.offer() != null && offer.isContinuedBy(again.offer())
+                        ? Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()))
+                        : Future.failedFuture(TransferCursors.outdated()));
+    }
+
+    /** Stops sending requests. The future of {@link #start} may then never complete. */
+    void stop() {
+        stopped = true;
+        stopStep.run();
+        stopSearch.run();
+        release(true);
+    }
+
+    private void release(boolean failed) {
+        Consumer<Boolean> held = release;
+        release = again -> {};
+        held.accept(failed);
+    }
+
+    private void fail(Throwable failure) {
+        release(true);
+        compared.tryFail(failure);
+    }
+
+    private void copyOr(Runnable otherwise) {
+        if (stopped) {
+            return;
+        }
+        CopyPositions.Position claim = progress.claim(source.id());
+        if (claim.ranges().isEmpty()) {
+            otherwise.run();
+            return;
+        }
+        release = failed -> progress.release(claim.ranges(), failed);
+        BulkCopy copy = new BulkCopy(claim, offer, progress.heldBy(source.id()));
+        BucketScans scans = new BucketScans(digests);
+        stopStep = scans::stop;
+        scans.countOwn(copy.sample())
+                .compose(present -> stopped ? Future.succeededFuture() : copy(claim, copy, present))
+                .onComplete(copied -> afterCopy(), this::fail);
+    }
+
+    private Future<Void> copy(CopyPositions.Position claim, BulkCopy copy, long present) {
+        if (copy.begin(present)) {
+            return fetch(claim.ranges(), copy.scan(), page -> progress.copied(copy.after(page), copy.isResumable()));
+        }
+        if (copy.wasFinished()) {
+            progress.copied(claim, false);
+        }
+        return Future.succeededFuture();
+    }
+
+    /** Claims more before it releases the finished claim, because a waiting source would be compared in between. */
+    private void afterCopy() {
+        Consumer<Boolean> finished = release;
+        release = failed -> {};
+        copyOr(() -> progress.whenIdle(() -> copyOr(this::compare)));
+        finished.accept(false);
+    }
+
+    private void compare() {
+        if (stopped) {
+            return;
+        }
+        progress.setComparing(true);
+        release = failed -> progress.setComparing(false);
+        Differences search = new Differences(digests, source.id(), wanted.ranges(), Differences.Side.OTHER);
+        stopSearch = search::stop;
+        continueWith(search);
+    }
+
+    private void continueWith(Differences search) {
+        if (stopped) {
+            return;
+        }
+        if (!search.hasNext()) {
+            release(false);
+            compared.complete();
+            return;
+        }
+        search.next()
+                .compose(this::fetchDiffering)
+                .compose(fetched -> {
+                    progress.compared(source.id(), search.searched());
+                    return progress.advanced(0);
+                })
+                .onComplete(allowed -> continueWith(search), this::fail);
+    }
+
+    private Future<Void> fetchDiffering(KeyRanges differing) {
+        if (stopped || differing.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        KeyRanges first = differing.count() <= MAX_RANGES ? differing : differing.before(differing.start(MAX_RANGES));
+        boolean isSparse = BulkCopy.isSparse(first, progress.heldBy(source.id()));
+        return fetch(first, isSparse ? TransferScan.BY_INDEX : TransferScan.ALL, page -> {})
+                .compose(fetched -> fetchDiffering(differing.minus(first)));
+    }
+
+    private Future<Void> fetch(KeyRanges ranges, TransferScan scan, Consumer<TransferPage> whenMerged) {
+        PagedPull pull = new PagedPull(source, wanted.request().of(ranges, scan), ports, page -> {
+            whenReceived.accept(page.records().size());
+            whenMerged.accept(page);
+            return progress.advanced(page.bytes());
+        });
+        stopStep = pull::stop;
+        return pull.start();
+    }
+}

@@ -1,0 +1,97 @@
+package io.kvorum.replication.transfer;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.ring.KeyRanges;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Function;
+
+/** Fetches all pages of one request from a source that has made an offer, and merges each before it asks for the next. */
+final class PagedPull {
+    /** After so many failures in a row, another source gets the chance to deliver the records. */
+    private static final int ATTEMPTS = 3;
+
+    private final Member source;
+    private final RangeTransfer.Ports ports;
+    private final Function<TransferPage, Future<Void>> whenMerged;
+    private final Promise<Void> end = Promise.promise();
+    private TransferRequest request;
+    private String cursor;
+    private long records;
+    private int failures;
+    private boolean stopped;
+
+    /**
+     * Prepares the pull.
+     *
+     * @param whenMerged called when a page is on disk; the pull continues when its result completes
+     */
+    PagedPull(
+            Member source,
+            TransferRequest request,
+            RangeTransfer.Ports ports,
+            Function<TransferPage, Future<Void>> whenMerged) {
+        this.source = source;
+        this.request = request;
+        this.ports = ports;
+        this.whenMerged = whenMerged;
+    }
+
+    /** Completes when all records are on disk. */
+    Future<Void> start() {
+        next();
+        return end.future();
+    }
+
+    /** Stops sending requests and merging pages. The future of {@link #start} then never completes. */
+    void stop() {
+        stopped = true;
+    }
+
+    private void next() {
+        if (stopped) {
+            return;
+        }
+        ports.source()
+                .next(source, request, cursor)
+                .compose(page -> stopped
+                        ? Future.succeededFuture(page)
+                        : ports.merge().apply(page.records()).map(page))
+                .onComplete(this::merged, this::failed);
+    }
+
+    private void merged(TransferPage page) {
+        if (stopped) {
+            return;
+        }
+        failures = 0;
+        records += page.records().size();
+        cursor = page.cursor();
+        // The source reads the ranges only from the first request, and they can be long.
+        request = request.of(KeyRanges.NONE, TransferScan.ALL);
+        if (cursor == null && page.total() != records) {
+            end.fail(new IllegalStateException("Expected " + page.total() + " records, but received " + records));
+            return;
+        }
+        whenMerged.apply(page).onSuccess(allowed -> {
+            if (cursor != null) {
+                next();
+            } else if (!stopped) {
+                end.complete();
+            }
+        });
+    }
+
+    private void failed(Throwable failure) {
+        if (stopped) {
+            return;
+        }
+        if (++failures == ATTEMPTS || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
+            end.fail(failure);
+        } else {
+            ports.scheduler().after(ports.backoff().delayMillis(failures), this::next);
+        }
+    }
+}

@@ -1,0 +1,244 @@
+package io.kvorum.sim.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.cluster.Member;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.moves.MoveScript;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A transfer from large stores sends each record once, also across restarts, and still brings what only one source holds. */
+@Tag("long")
+class TransferSchedulesTest {
+    private static final List<String> KEYS =
+            IntStream.range(0, 160).mapToObj(i -> "key" + i).toList();
+    private static final int DISK = 100;
+    private static final int MEMORY = 0;
+    /** Without these calls, neither anti-entropy nor cleanup brings a record. */
+    private static final String REPAIRS = ".* (fetch|bucket-digests)";
+
+    private MoveScript script;
+    private long recordsBefore;
+
+    private void found(int nodes, int diskPercent) {
+        script = MoveScript.of(nodes);
+        script.cluster()
+                .tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, ScanLimits.DEFAULT)
+                        .asIfLarge());
+        int[] all = IntStream.rangeClosed(1, nodes).toArray();
+        for (int number : all) {
+            script.kill(number);
+            script.start(number);
+        }
+        script.awaitMembers(all);
+        KEYS.forEach(key -> script.plant(key, "v", replicas(key)));
+        script.drop(REPAIRS);
+        recordsBefore = script.cluster().coverage().times("record transferred");
+    }
+
+    private int[] replicas(String key) {
+        return script.layout(1).ring().replicas(key).nodes().stream()
+                .mapToInt(id -> Integer.parseInt(id.substring("node".length())))
+                .toArray();
+    }
+
+    private long transferred() {
+        return script.cluster().coverage().times("record transferred") - recordsBefore;
+    }
+
+    private long keysOf(int number) {
+        return KEYS.stream()
+                .filter(key -> !script.holders(key, "v", number).isEmpty())
+                .count();
+    }
+
+    private void loseDisk(int number) {
+        script.kill(number);
+        script.node(number).wipe();
+        script.start(number);
+    }
+
+    private void joinImmediately() {
+        script.must(1, new CoordinatorMessages.Join(new Member("node4", SimSettings.address("node4"))));
+        script.start(4);
+    }
+
+    /** Starts an operation, and returns the members that it ends with. Node 3 rebuilds, and node 4 joins. */
+    private int[] begin(String operation) {
+        switch (operation) {
+            case "rebuild" -> loseDisk(3);
+            case "move" -> script.wish(1, 2, 3, 4);
+            default -> joinImmediately();
+        }
+        script.drop(REPAIRS);
+        return IntStream.rangeClosed(1, operation.equals("rebuild") ? 3 : 4).toArray();
+    }
+
+    private void assertAllArrive(int... members) {
+        script.awaitMembers(members);
+        for (String key : KEYS) {
+            assertThat(script.holders(key, "v", replicas(key))).as(key).hasSize(3);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rebuild, 100", "rebuild, 0", "move, 100", "join, 0"})
+    void each_record_travels_once(String operation, int diskPercent) {
+        found(3, diskPercent);
+
+        int[] members = begin(operation);
+
+        assertAllArrive(members);
+        assertThat(transferred()).isEqualTo(keysOf(members.length));
+    }
+
+    @Test
+    void each_record_travels_once_in_a_leave() {
+        found(4, DISK);
+        long ofLeaver = keysOf(4);
+
+        script.must(1, new CoordinatorMessages.Leave("node4", false));
+
+        assertAllArrive(1, 2, 3);
+        assertThat(transferred()).isEqualTo(ofLeaver);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rebuild", "move"})
+    void what_only_one_source_holds_arrives(String operation) {
+        found(3, DISK);
+        List<String> lone = IntStream.range(0, 20).mapToObj(i -> "lone" + i).toList();
+        for (int i = 0; i < lone.size(); i++) {
+            script.plant(lone.get(i), "v", 1 + i % 2);
+            script.plant(KEYS.get(i), "newer", 1 + i % 2);
+        }
+
+        int[] members = begin(operation);
+        int receiver = members.length;
+        script.awaitMembers(members);
+
+        for (int i = 0; i < lone.size(); i++) {
+            assertHoldsIfReplica(receiver, lone.get(i), "v");
+            assertHoldsIfReplica(receiver, KEYS.get(i), "newer");
+        }
+    }
+
+    private void assertHoldsIfReplica(int number, String key, String value) {
+        assertThat(!script.holders(key, value, number).isEmpty())
+                .as(key)
+                .isEqualTo(IntStream.of(replicas(key)).anyMatch(replica -> replica == number));
+    }
+
+    /** A copy from a disk store continues after its last key, so nothing is left to find by digests. */
+    @ParameterizedTest
+    @CsvSource({
+        "rebuild, 3, 100",
+        "rebuild, 1 2, 100",
+        "rebuild, 1 2 3, 0",
+        "move, 4, 100",
+        "move, 1 2 3, 100",
+        "join, 4, 100"
+    })
+    void copy_resumes_after_a_power_loss(String operation, String restarted, int diskPercent) {
+        found(3, diskPercent);
+        int[] members = begin(operation);
+        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.drop(REPAIRS + "|.* transfer");
+        script.pass(2_500);
+        long before = transferred();
+
+        for (String number : restarted.split(" ", -1)) {
+            script.kill(Integer.parseInt(number));
+            script.start(Integer.parseInt(number));
+            script.pass(1_000);
+        }
+        long scans = script.cluster().calls("transfer-digests");
+        script.drop(REPAIRS);
+
+        assertAllArrive(members);
+        assertThat(before).isLessThan(KEYS.size() / 2);
+        assertThat(transferred()).isBetween(keysOf(members.length), keysOf(members.length) + Tuning.PAGE_RECORDS);
+        if (diskPercent == DISK && operation.equals("rebuild")) {
+            assertThat(script.cluster().calls("transfer-digests")).isEqualTo(scans);
+        }
+    }
+
+    @Test
+    void position_of_discarded_records_skips_nothing() {
+        found(3, DISK);
+        begin("rebuild");
+        script.until("half of the records", () -> transferred() > KEYS.size() / 2);
+        script.drop(REPAIRS + "|.* transfer");
+        script.pass(2_500);
+        script.kill(3);
+        Map<String, byte[]> position =
+                Map.of("transfer.json", script.node(3).backup().get("transfer.json"));
+        script.node(3).restore(position, false);
+
+        script.start(3);
+        long scans = script.cluster().calls("transfer-digests");
+        script.drop(REPAIRS);
+
+        assertAllArrive(1, 2, 3);
+        assertThat(script.cluster().calls("transfer-digests")).isEqualTo(scans);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {DISK, MEMORY})
+    void node_on_old_files_fetches_only_what_it_missed(int diskPercent) {
+        found(3, diskPercent);
+        script.kill(3);
+        Map<String, byte[]> old = script.node(3).backup();
+        script.start(3);
+        script.awaitMembers(1, 2, 3);
+        List<String> missed = KEYS.subList(0, 50);
+        missed.forEach(key -> script.plant(key, "newer", 1, 2, 3));
+        script.kill(3);
+        script.node(3).restore(old, false);
+        // The check of old files fetches records, but anti-entropy must not send any.
+        script.drop(".* replicate");
+
+        script.start(3);
+        script.awaitMembers(1, 2, 3);
+
+        assertThat(missed).allMatch(key -> !script.holders(key, "newer", 3).isEmpty());
+        assertThat(transferred()).isEqualTo(missed.size());
+    }
+
+    @Test
+    void source_that_loses_its_disk_after_its_offer_does_not_count() {
+        found(3, MEMORY);
+        List<String> acknowledged =
+                IntStream.range(0, 20).mapToObj(i -> "pair" + i).toList();
+        acknowledged.forEach(key -> script.plant(key, "v", 1, 2));
+        String withoutNode2 = REPAIRS + "|.>2 transfer|1>. transfer";
+        script.drop(withoutNode2 + "|4>1 transfer");
+        joinImmediately();
+        script.until("the copy", () -> transferred() > 0);
+        script.hold("4>1 digests");
+        script.drop(withoutNode2);
+        script.until("the comparison with node 1", script::holdsCalls);
+
+        script.kill(1);
+        script.node(1).wipe();
+        script.start(1);
+        script.release();
+        script.pass(10_000);
+
+        assertThat(script.node(4).process().isReceiving()).isTrue();
+        script.drop(REPAIRS);
+        script.awaitMembers(1, 2, 3, 4);
+        acknowledged.forEach(key -> assertHoldsIfReplica(4, key, "v"));
+    }
+}
