@@ -379,6 +379,49 @@ tests:
               runbook: src/docs/operate/runbook.md#a-move-does-not-end
       - {alertname: KvorumMoveUnfinished, eval_time: 125m, exp_alerts: []}
 
+  - name: a move that copies keys for hours raises nothing, and its hour begins when it stalls
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_move_pending{instance="kv1"}', values: 1x200}
+      - {series: 'kvorum_task_running{instance="kv4", kind="move"}', values: 1x200}
+      - {series: 'kvorum_task_idle_seconds{instance="kv4", kind="move"}', values: 0x119 0+60x80}
+    alert_rule_test:
+      - {alertname: KvorumTaskStalled, eval_time: 120m, exp_alerts: []}
+      - {alertname: KvorumMoveUnfinished, eval_time: 180m, exp_alerts: []}
+      - alertname: KvorumMoveUnfinished
+        eval_time: 190m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has waited an hour for a layout change to finish: see kvorum cluster status"
+              runbook: src/docs/operate/runbook.md#a-move-does-not-end
+
+  - name: stalled tasks of a kind share an alert, unless their node is sick or waits for a dead member, which a backup does not
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_task_idle_seconds{instance="kv1", kind="cleanup"}', values: 0+60x14 0x5}
+      - {series: 'kvorum_task_idle_seconds{instance="kv2", kind="cleanup"}', values: 0 0+60x13 0x5}
+      - {series: 'kvorum_peer_reachable{instance="kv1", node="kv2"}', values: 1x20}
+      - {series: 'kvorum_task_idle_seconds{instance="kv3", kind="transfer"}', values: 0+60x20}
+      - {series: 'kvorum_task_idle_seconds{instance="kv3", kind="backup"}', values: 0+60x14 0x5}
+      - {series: 'kvorum_peer_reachable{instance="kv3", node="kv5"}', values: 0x20}
+      - {series: 'kvorum_task_idle_seconds{instance="kv4", kind="rebuild"}', values: 0+60x20}
+      - {series: 'kvorum_sick{instance="kv4", reason="disk-full"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: KvorumTaskStalled, eval_time: 9m, exp_alerts: []}
+      - alertname: KvorumTaskStalled
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: cleanup}
+            exp_annotations:
+              summary: "The cleanup task has made no progress for 12m 0s: see kvorum cluster status"
+              runbook: src/docs/operate/runbook.md#a-task-is-stalled
+          - exp_labels: {severity: warning, kind: backup}
+            exp_annotations:
+              summary: "The backup task has made no progress for 12m 0s: see kvorum cluster status"
+              runbook: src/docs/operate/runbook.md#a-task-is-stalled
+      - {alertname: KvorumTaskStalled, eval_time: 16m, exp_alerts: []}
+
   - name: a member that vanishes is missed, and one that was scaled away is not
     interval: 1m
     input_series:

@@ -179,14 +179,30 @@ groups:
             Acknowledged locks, fencing tokens and counter updates may be lost
           runbook: src/docs/operate/runbook.md#voters-are-lost
 
-      # Meanwhile no tombstone is purged, and a lone node that waits for a third still keeps the only copies.
+      # Meanwhile no tombstone is purged, and a lone node that waits for a third still keeps the only copies. Time in which some
+      # node copies keys does not count, because a large move takes hours.
       - alert: KvorumMoveUnfinished
-        expr: kvorum_move_pending == 1
+        expr: >-
+          kvorum_move_pending == 1
+          unless on (namespace, service) (kvorum_task_running{kind="move"} > 0 and kvorum_task_idle_seconds < 300)
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has waited an hour for a layout change to finish: see kvorum cluster status"
           runbook: src/docs/operate/runbook.md#a-move-does-not-end
+
+      # One alert for each kind of task. A node that is sick or misses a member is waiting for what the alerts above report.
+      - alert: KvorumTaskStalled
+        expr: >-
+          max without (instance, pod) (
+            kvorum_task_idle_seconds{kind=~"backup|restore"} >= 300
+            or (kvorum_task_idle_seconds >= 300 unless on (namespace, service, instance) (kvorum_peer_reachable == 0 or kvorum_sick == 1))
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.kind }} task has made no progress for {{ $value | humanizeDuration }}: see kvorum cluster status"
+          runbook: src/docs/operate/runbook.md#a-task-is-stalled
 
       - alert: KvorumValuesSetAside
         expr: kvorum_set_aside_keys > 0

@@ -52,6 +52,7 @@ assert cluster.cancel_move().wanted is None
 assert cluster.get_ring().shares["node1"] == 1
 assert cluster.get_ranges().ranges
 assert cluster.get_quotas().quotas == []
+assert cluster.report_task(api.TaskReport(id=1, kind="backup", ended=True)).max_bytes_per_second is None
 
 assert node.get_health().ready
 assert node.get_liveness().status

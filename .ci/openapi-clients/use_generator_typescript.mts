@@ -52,6 +52,7 @@ const calls: Record<keyof operations, () => Promise<void>> = {
   getRing: async () => assert.equal((await cluster.getRing()).shares.node1, 1),
   getRanges: async () => assert.ok((await cluster.getRanges()).ranges),
   getQuotas: async () => assert.deepEqual((await cluster.getQuotas()).quotas, []),
+  reportTask: async () => assert.ok(!(await cluster.reportTask({ taskReport: { id: 1, kind: 'backup', ended: true } })).maxBytesPerSecond),
   getHealth: async () => assert.equal((await node.getHealth()).quorum?.n, 1),
   getLiveness: async () => assert.ok((await node.getLiveness()).status),
   getReadiness: async () => assert.ok((await node.getReadiness()).ready),

@@ -18,6 +18,7 @@ from kvorum_client.api.cluster import (
     get_ring,
     join,
     leave,
+    report_task,
     set_layout,
 )
 from kvorum_client.api.keys import batch, delete_key, get_key, list_keys, patch_key, put_key
@@ -65,6 +66,7 @@ assert typed(models.ClusterLayout, cancel_move.sync(client=kv)).wanted is None
 assert typed(models.Ring, get_ring.sync(client=kv)).shares["node1"] == 1
 assert typed(models.Ranges, get_ranges.sync(client=kv)).ranges
 assert typed(models.Quotas, get_quotas.sync(client=kv)).quotas == []
+assert typed(models.TaskLimit, report_task.sync(client=kv, body=models.TaskReport(1, "backup", ended=True))).max_bytes_per_second is None
 
 assert typed(models.Health, get_health.sync(client=kv)).ready
 assert typed(models.Probe, get_liveness.sync(client=kv)).status

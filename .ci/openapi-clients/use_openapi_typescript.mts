@@ -52,6 +52,7 @@ const calls: Record<keyof operations, () => Promise<void>> = {
   getRing: async () => assert.equal((await kv.GET('/cluster/ring')).data?.shares.node1, 1),
   getRanges: async () => assert.ok((await kv.GET('/cluster/ranges')).data?.ranges),
   getQuotas: async () => assert.deepEqual((await kv.GET('/cluster/quotas')).data?.quotas, []),
+  reportTask: async () => assert.equal((await kv.POST('/cluster/tasks', { body: { id: 1, kind: 'backup', ended: true } })).data?.maxBytesPerSecond, null),
   getHealth: async () => assert.equal((await kv.GET('/health')).data?.quorum?.n, 1),
   getLiveness: async () => assert.ok((await kv.GET('/health/live')).data?.status),
   getReadiness: async () => assert.ok((await kv.GET('/health/ready')).data?.ready),

@@ -18,7 +18,8 @@ nameSuffix: ""
 clusterDomain: cluster.local
 port: 8080
 
-# Kvorum's settings, in the shape of its configuration file. A change restarts the pods, one after the other, except for storage.quotas.
+# Kvorum's settings, in the shape of its configuration file. A change restarts the pods, one after the other, except for storage.quotas
+# and tasks.maxBytesPerSecond.
 config: {}
 #  quorum: {timeoutMs: 1000}
 #  log: {format: json, requests: errors}

@@ -99,9 +99,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- mergeOverwrite $config .Values.config | toPrettyJson -}}
 {{- end }}
 
-{{/* The configuration without the quotas, which running nodes reload. */}}
+{{/* The configuration without the quotas and the rate limit of tasks, which running nodes reload. */}}
 {{- define "kvorum.configNeedingRestart" -}}
-{{- $config := include "kvorum.config" . | fromJson -}}
+{{- $config := omit (include "kvorum.config" . | fromJson) "tasks" -}}
 {{- $storage := omit ($config.storage | default dict) "quotas" -}}
 {{- ternary (omit $config "storage") (set $config "storage" $storage) (empty $storage) | toPrettyJson -}}
 {{- end }}

@@ -4,9 +4,12 @@ import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.bus.CoordinatorMessages.ClusterView;
 import io.kvorum.bus.CoordinatorMessages.MemberView;
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.TaskStatus;
+import io.kvorum.replication.status.ClusterTasks;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The status requests that the coordinator verticle handles, and their responses. */
 public final class StatusMessages {
@@ -19,12 +22,19 @@ public final class StatusMessages {
     public record GetClusterStatus() implements AboutNode<ClusterStatus> {}
 
     /**
+     * Reports the progress of a backup or restore. The response is the node's rate limit in bytes per second, if any.
+     *
+     * @param account who runs the command
+     */
+    public record ReportTask(String account, TaskStatus status, boolean hasEnded) implements AboutNode<OptionalLong> {}
+
+    /**
      * The status of the cluster.
      *
      * @param view the cluster as the responding node sees it
      * @param joining the nodes that are not members yet
      * @param move null if no change of the layout is pending
-     * @param warnings warnings about quotas, reloads and zones
+     * @param warnings warnings about quotas, reloads, stalled tasks and zones
      */
     public record ClusterStatus(
             ClusterView view,
@@ -33,6 +43,7 @@ public final class StatusMessages {
             WithoutQuorum withoutQuorum,
             Tolerates tolerates,
             MoveProgress move,
+            ClusterTasks tasks,
             List<String> warnings) {}
 
     /**

@@ -141,6 +141,17 @@ public final class RawClient {
     }
 
     /**
+     * Reports the progress of a backup or restore, which the cluster's status then shows for some seconds. Returns the
+     * rate limit to keep to: {@code {"maxBytesPerSecond"}}.
+     *
+     * @param report {@code id} and {@code kind}, and any of {@code done}, {@code bytesPerSecond}, {@code secondsLeft},
+     *     {@code idleSeconds}, {@code throttled} and {@code ended}
+     */
+    public Future<JsonObject> reportTask(JsonObject report) {
+        return post("/cluster/tasks", report);
+    }
+
+    /**
      * Returns the replicas of a key, the preferred one first:
      * {@code {"key","hash","n","owners":[{"id","address","self","reachable"}]}}.
      */

@@ -28,6 +28,7 @@ import java.util.List;
  * @param staleFiles how many of the watched files, or groups of files, failed to reload
  * @param oldFiles whether the node is checking old files, and what it has set aside
  * @param heldBackBytes the size of the tombstones that the node cannot purge because members are down
+ * @param tasks the long tasks that the node runs, and those that commands report to it
  */
 public record NodeStatus(
         String state,
@@ -50,7 +51,8 @@ public record NodeStatus(
         List<QuotaStatus> quotas,
         Long staleFiles,
         OldFilesStatus oldFiles,
-        Long heldBackBytes) {
+        Long heldBackBytes,
+        List<TaskStatus> tasks) {
     /** The node holds all its key ranges. */
     public static final String UP = "up";
     /** The node has yet to receive some key ranges. */

@@ -45,6 +45,7 @@ public final class ConfigFields {
             WalConfig.SEGMENT,
             SnapshotConfig.INTERVAL,
             TombstonesConfig.KEEP,
+            TasksConfig.MAX_RATE,
             ClockConfig.MAX_SKEW,
             LimitsConfig.KEY,
             LimitsConfig.VALUE,

@@ -28,6 +28,7 @@ import java.util.Objects;
  * @param access who gets in
  * @param jwt which tokens of an identity provider are accounts
  * @param storage where the records are kept
+ * @param tasks how fast long tasks may run
  */
 public record KvorumConfig(
         NodeConfig node,
@@ -45,7 +46,8 @@ public record KvorumConfig(
         TlsConfig tls,
         AccessConfig access,
         JwtConfig jwt,
-        StorageConfig storage) {
+        StorageConfig storage,
+        TasksConfig tasks) {
     static final ConfigField<ConflictPolicy> CONFLICTS = ConfigField.of(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
@@ -82,7 +84,8 @@ public record KvorumConfig(
                 tls,
                 access,
                 jwt,
-                storage);
+                storage,
+                tasks);
         List<ConfigError> errors = new ArrayList<>();
         ConfigRules.checkValues(settings, errors);
         ConfigRules.checkTogether(settings, errors);
@@ -90,6 +93,44 @@ public record KvorumConfig(
             throw new ConfigException(errors);
         }
         cluster = cluster.withPeers(ClusterConfig.others(settings));
+    }
+
+    /** Without a rate limit for long tasks. */
+    public KvorumConfig(
+            NodeConfig node,
+            HttpConfig http,
+            ClusterConfig cluster,
+            QuorumConfig quorum,
+            ConflictPolicy conflicts,
+            RepairMode repair,
+            WalConfig wal,
+            SnapshotConfig snapshot,
+            TombstonesConfig tombstones,
+            ClockConfig clock,
+            LimitsConfig limits,
+            LogConfig log,
+            TlsConfig tls,
+            AccessConfig access,
+            JwtConfig jwt,
+            StorageConfig storage) {
+        this(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt,
+                storage,
+                TasksConfig.DEFAULT);
     }
 
     /** With the records in memory. */
@@ -242,7 +283,8 @@ public record KvorumConfig(
                 tls,
                 access,
                 jwt,
-                storage);
+                storage,
+                tasks);
     }
 
     private static Settings settings(
@@ -261,7 +303,8 @@ public record KvorumConfig(
             TlsConfig tls,
             AccessConfig access,
             JwtConfig jwt,
-            StorageConfig storage) {
+            StorageConfig storage,
+            TasksConfig tasks) {
         Settings settings = new Settings();
         node.into(settings);
         http.into(settings);
@@ -278,6 +321,7 @@ public record KvorumConfig(
         access.into(settings);
         jwt.into(settings);
         storage.into(settings);
+        tasks.into(settings);
         return settings;
     }
 
@@ -301,6 +345,7 @@ public record KvorumConfig(
                 TlsConfig.from(settings),
                 AccessConfig.from(settings),
                 JwtConfig.from(settings),
-                StorageConfig.from(settings));
+                StorageConfig.from(settings),
+                TasksConfig.from(settings));
     }
 }

@@ -110,6 +110,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
         path(Audience.CLUSTER, "/cluster/owners/:key").get(Need.MONITOR, cluster::owners);
         path(Audience.CLUSTER, "/cluster/explain/:key").get(Need.READ, explain::get);
         path(Audience.CLUSTER, "/cluster/quotas").get(Need.READ, quotas::get);
+        path(Audience.CLUSTER, "/cluster/tasks").post(Need.READ_OR_WRITE, cluster::reportTask);
 
         addProbePaths(health);
         // The document is the same on every node and shows no data, so tools may read it before they have a token.

@@ -10,10 +10,13 @@ import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.coordinator.StatusService;
+import io.kvorum.node.coordinator.TaskService;
 import io.kvorum.node.front.FrontService;
 import io.kvorum.node.meters.ClusterMeters;
 import io.kvorum.node.meters.ReplicationMeters;
+import io.kvorum.node.meters.TaskMeters;
 import io.kvorum.node.meters.TransferMeters;
+import io.kvorum.node.settings.ReloadedSettings;
 import io.kvorum.node.startup.Discovery;
 import io.kvorum.node.startup.PeerStartupWait;
 import io.kvorum.node.state.NodeView;
@@ -23,6 +26,7 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.replication.repair.Repair;
+import io.kvorum.replication.task.RunningTasks;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -43,6 +47,7 @@ final class CoordinatorVerticle extends VerticleBase {
 
     private final LoopPorts.Shared shared;
     private final KvorumConfig config;
+    private final ReloadedSettings reloaded;
     private final StoredState stored;
     private final String address;
     private final NodeView view;
@@ -68,6 +73,7 @@ final class CoordinatorVerticle extends VerticleBase {
      */
     CoordinatorVerticle(
             LoopPorts.Shared shared,
+            ReloadedSettings reloaded,
             StoredState stored,
             String address,
             NodeView view,
@@ -76,6 +82,7 @@ final class CoordinatorVerticle extends VerticleBase {
             List<FrontVerticle> fronts) {
         this.shared = shared;
         this.config = shared.config();
+        this.reloaded = reloaded;
         this.stored = stored;
         this.address = address;
         this.view = view;
@@ -171,11 +178,21 @@ final class CoordinatorVerticle extends VerticleBase {
                         view,
                         voters,
                         begun.moves(),
+                        serveTasks(begun),
                         shared.access()::digest,
                         shared.clusterClock(),
                         registry)
                 .addTo(begun.clusterHandlers());
         return begun.start(shared.timers());
+    }
+
+    private TaskService serveTasks(CoordinatorService begun) {
+        RunningTasks running = begun.tasks();
+        reloaded.listenToTaskLimit(limit -> context.runOnContext(now -> running.limit(limit)));
+        TaskService tasks = new TaskService(running, shared.clock());
+        tasks.addTo(begun.clusterHandlers());
+        TaskMeters.register(registry, tasks::statuses, running::limit);
+        return tasks;
     }
 
     private int ofFronts(ToIntFunction<FrontService> count) {

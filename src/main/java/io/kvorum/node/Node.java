@@ -21,7 +21,7 @@ import io.kvorum.node.meters.StorageMeters;
 import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
-import io.kvorum.node.settings.QuotaSetting;
+import io.kvorum.node.settings.ReloadedSettings;
 import io.kvorum.node.settings.RequestMemory;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StateDirectory;
@@ -107,7 +107,7 @@ public final class Node {
     /** Null unless the configuration came from a file. */
     private final ConfigFile configFile;
 
-    private final QuotaSetting quotas;
+    private final ReloadedSettings reloaded;
     private final RequestMemory memory;
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
@@ -143,7 +143,7 @@ public final class Node {
         this.timers = timers;
         this.salvage = salvage;
         this.configFile = configFile;
-        this.quotas = new QuotaSetting(config);
+        this.reloaded = new ReloadedSettings(config);
         this.memory = new RequestMemory(NodeOptions.heapBytes(config));
         this.view = new NodeView(config.node().id(), state.node());
         this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
@@ -177,7 +177,7 @@ public final class Node {
         return start(vertx, config, salvage, eventLoops, timers, null);
     }
 
-    /** Starts a node that reloads its quotas when the given configuration file changes. */
+    /** Starts a node that reloads some settings when the given configuration file changes. */
     public static Future<Node> start(
             Vertx vertx,
             KvorumConfig config,
@@ -289,7 +289,7 @@ public final class Node {
         view.watchQuotas(storage.service()::quotas);
         QuotaMeters meters = new QuotaMeters(registry);
         Promise<Void> first = VertxContexts.promise(vertx.getOrCreateContext());
-        quotas.listen(all -> storage.setQuotas(all)
+        reloaded.listenToQuotas(all -> storage.setQuotas(all)
                 .onComplete(
                         inForce -> {
                             meters.show(inForce);
@@ -325,7 +325,7 @@ public final class Node {
         }
         access.watch(files, vertx);
         if (configFile != null) {
-            quotas.watch(files, configFile);
+            reloaded.watch(files, configFile);
         }
         StartingAccess.requireShut(config, access);
         if (config.isGuarded()) {
@@ -355,8 +355,8 @@ public final class Node {
         isRestart = stored.topology() != null;
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
-        coordinator =
-                new CoordinatorVerticle(shared, stored, address(), view, replicationMeters, load.followers(), fronts);
+        coordinator = new CoordinatorVerticle(
+                shared, reloaded, stored, address(), view, replicationMeters, load.followers(), fronts);
         return coordinator;
     }
 

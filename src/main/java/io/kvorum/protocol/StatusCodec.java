@@ -46,6 +46,7 @@ public final class StatusCodec {
             writeQuotas(json, status.quotas());
             json.writeObjectField("staleFiles", status.staleFiles());
             writeOldFiles(json, status.oldFiles());
+            TaskCodec.write(json, status.tasks());
             if (status.heldBackBytes() != null) {
                 json.writeNumberField("heldBackBytes", status.heldBackBytes());
             }
@@ -193,7 +194,8 @@ public final class StatusCodec {
                 json.getValue("quotas") instanceof JsonArray quotas ? quotas(quotas) : null,
                 number(json, "staleFiles"),
                 json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null,
-                number(json, "heldBackBytes"));
+                number(json, "heldBackBytes"),
+                json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null);
     }
 
     private static OldFilesStatus oldFiles(JsonObject json) {

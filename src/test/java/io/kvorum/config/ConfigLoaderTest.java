@@ -95,6 +95,7 @@ class ConfigLoaderTest {
                  "storage": {"engine": "disk", "cacheBytes": 20000000, "quotas": {"a:": "5%", "b/": 6}},
                  "wal": {"fsync": "interval", "fsyncIntervalMs": 5, "segmentBytes": 100000},
                  "snapshot": {"intervalSeconds": 5}, "tombstones": {"keepSeconds": 5}, "clock": {"maxSkewMs": 5},
+                 "tasks": {"maxBytesPerSecond": 70000},
                  "limits": {"keyBytes": 5, "valueBytes": 6, "headerBytes": 2000, "uriBytes": 2000, "siblings": 5,
                             "inFlightRequests": 5, "connections": 6, "followers": 3, "watchBytes": 65536, "batchRecords": 7, "batchBytes": 9000,
                             "hintRecords": 0, "diskReserveBytes": 5000000000},

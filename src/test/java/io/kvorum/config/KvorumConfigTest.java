@@ -39,6 +39,7 @@ class KvorumConfigTest {
                         "wal",
                         "snapshot",
                         "tombstones",
+                        "tasks",
                         "clock",
                         "limits",
                         "log",

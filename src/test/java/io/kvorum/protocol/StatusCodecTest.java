@@ -12,6 +12,7 @@ import io.kvorum.cluster.ServedRequests.Bucket;
 import io.kvorum.cluster.ServedRequests.Counts;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
+import io.kvorum.cluster.TaskStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.version.MalformedRecordException;
@@ -49,7 +50,11 @@ class StatusCodecTest {
                 List.of(new QuotaStatus("a/", 40L, 1, 2, true), new QuotaStatus("", null, 3, 4, false)),
                 1L,
                 new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")),
-                4_096L);
+                4_096L,
+                List.of(
+                        new TaskStatus("rebuild", 0.25, 1_000, 60L, 2, true, null),
+                        new TaskStatus(
+                                "backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))));
         NodeStatus unknown = NodeStatuses.basic("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

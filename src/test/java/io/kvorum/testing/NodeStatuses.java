@@ -1,11 +1,40 @@
 package io.kvorum.testing;
 
 import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.TaskStatus;
 import io.kvorum.cluster.VotingStatus;
+import java.util.List;
 
 /** Makes the statuses of nodes for tests. */
 public final class NodeStatuses {
     private NodeStatuses() {}
+
+    /** The status of a node that is up, and reports only whom it cannot reach and its tasks. */
+    public static NodeStatus withTasks(List<String> unreachable, List<TaskStatus> tasks) {
+        return new NodeStatus(
+                "up",
+                null,
+                null,
+                1,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                unreachable,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                tasks);
+    }
 
     /** A status with only the basic figures and the voting status. All other components are null. */
     public static NodeStatus basic(
@@ -30,6 +59,7 @@ public final class NodeStatuses {
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null,
                 null,
                 null,

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The lines of {@code cluster status} about the layout. */
+/** The lines of {@code cluster status} about the layout and the long tasks. */
 final class LayoutNotes {
     private static final List<Map.Entry<String, List<String>>> REQUESTS = List.of(
             Map.entry("read", List.of("reads", "listings")),
@@ -17,7 +17,7 @@ final class LayoutNotes {
     private LayoutNotes() {}
 
     /** Empty for a node of a version that does not tell. */
-    static String of(JsonObject status) {
+    static String of(JsonObject status, List<JsonObject> nodes) {
         if (!status.containsKey("layout")) {
             return "";
         }
@@ -32,6 +32,11 @@ final class LayoutNotes {
             }
         }
         lines.addAll(tolerance(status.getJsonObject("tolerates")));
+        List<String> tasks = TaskTable.lines(nodes);
+        if (!tasks.isEmpty()) {
+            lines.add("");
+            lines.addAll(tasks);
+        }
         status.getJsonArray("warnings").forEach(warning -> lines.addAll(List.of("", "Warning: " + warning)));
         return String.join("\n", lines);
     }

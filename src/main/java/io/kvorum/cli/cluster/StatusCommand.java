@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
-        description = "Show each node's state, the progress of any layout change, and which failures the cluster can"
-                + " tolerate. Unresponsive nodes are shown as down.",
+        description = "Show each node's state, the progress of layout changes and other long tasks, and which failures"
+                + " the cluster can tolerate. Unresponsive nodes are shown as down.",
         exitCodeList = {
             "0:the status was printed, even if members are down or keys have no quorum",
             ExitStatusHelp.REFUSED,
@@ -57,7 +57,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static String notes(JsonObject status) {
-        return LayoutNotes.of(status)
+        return LayoutNotes.of(status, nodes(status))
                 + quorum(status)
                 + new NodeNotes(LayoutText.objects(status, "nodes"), nodes(status))
                         .all().stream().map("%n%n%s"::formatted).collect(Collectors.joining());

@@ -11,6 +11,9 @@ import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.task.Task;
+import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.task.Tasks;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -25,6 +28,7 @@ public final class ClusterCalls implements Cluster {
     private final Session session;
     private final RawClient raw;
     private final KvClient client;
+    private final Tasks tasks;
     private QuorumLevel readQuorum;
     private boolean acceptsTooFewReplicas;
     private Runnable whenPartial = () -> {};
@@ -35,6 +39,15 @@ public final class ClusterCalls implements Cluster {
         this.session = session;
         this.raw = RawClient.http(session.vertx(), options);
         this.client = KvClient.http(session.vertx(), options);
+        this.tasks = new CommandTasks(session, options);
+    }
+
+    /**
+     * Shows a backup or restore in the cluster's status, until it ends or the session does. The task is callable from any
+     * thread.
+     */
+    public Task begin(TaskKind kind) {
+        return tasks.begin(kind);
     }
 
     /** So many replicas of each key must answer for a page; null leaves it to the node. */

@@ -5,7 +5,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** The Vert.x of one client command, as small as it gets, and the bridge from futures to a blocking command. */
 public final class Session implements AutoCloseable {
@@ -15,6 +18,8 @@ public final class Session implements AutoCloseable {
             .setInternalBlockingPoolSize(1)
             .setFileSystemOptions(
                     new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+
+    private final List<Supplier<Future<Void>>> lastSteps = new ArrayList<>();
 
     public Vertx vertx() {
         return vertx;
@@ -32,8 +37,14 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    /** Adds a step that closing waits for. It must complete soon, and never fail. */
+    void beforeClose(Supplier<Future<Void>> step) {
+        lastSteps.add(step);
+    }
+
     @Override
     public void close() {
+        lastSteps.forEach(step -> await(step.get()));
         VertxShutdown.close(vertx);
     }
 }

@@ -14,6 +14,16 @@ public final class Figures {
         return String.format(Locale.ROOT, "%.1f%%", shown * 100);
     }
 
+    /** A duration in its two largest units, for example {@code 45s}, {@code 12m30s} or {@code 26h05m}. */
+    public static String duration(long seconds) {
+        if (seconds < 60) {
+            return seconds + "s";
+        }
+        return seconds < 3_600
+                ? String.format(Locale.ROOT, "%dm%02ds", seconds / 60, seconds % 60)
+                : String.format(Locale.ROOT, "%dh%02dm", seconds / 3_600, seconds / 60 % 60);
+    }
+
     /** Null for null. */
     public static String size(Long bytes) {
         if (bytes == null) {

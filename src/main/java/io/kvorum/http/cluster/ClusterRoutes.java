@@ -148,6 +148,13 @@ public final class ClusterRoutes {
                 .map(view -> Answer.json(LayoutJson.layout(view)));
     }
 
+    public Future<Answer> reportTask(Exchange exchange) {
+        check(exchange);
+        return JsonBodies.read(exchange, TaskBody.SHAPE)
+                .compose(fields -> ask(TaskBody.read(fields, exchange.caller(), exchange.remote())))
+                .map(limit -> Answer.json(TaskBody.limit(limit)));
+    }
+
     private Future<Answer> change(Exchange exchange, String event, Object member, BusMessage<ClusterView> message) {
         return audited(exchange, event, "member", member, message).map(view -> Answer.json(ClusterJson.nodes(view)));
     }

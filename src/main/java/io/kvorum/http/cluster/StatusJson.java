@@ -8,6 +8,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.protocol.StatusCodec;
+import io.kvorum.protocol.TaskCodec;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
 import java.io.IOException;
@@ -27,12 +28,12 @@ public final class StatusJson {
         return JsonBytes.line(json -> {
             json.writeStringField("cluster", status.view().cluster());
             json.writeNumberField("epoch", topology.epoch());
-            write(json, "nodes", status.members(), topology);
+            write(json, "nodes", status.members(), status);
             json.writeObjectFieldStart("withoutQuorum");
             json.writeNumberField("read", status.withoutQuorum().read());
             json.writeNumberField("write", status.withoutQuorum().write());
             json.writeEndObject();
-            write(json, "joining", status.joining(), topology);
+            write(json, "joining", status.joining(), status);
             LayoutJson.write(json, "layout", status.view().layout(), topology);
             write(json, status.move());
             json.writeObjectFieldStart("tolerates");
@@ -66,12 +67,14 @@ public final class StatusJson {
         }
     }
 
-    private static void write(JsonGenerator json, String name, List<MemberStatus> nodes, Topology topology)
+    private static void write(JsonGenerator json, String name, List<MemberStatus> nodes, ClusterStatus status)
             throws IOException {
+        Topology topology = status.view().topology();
         json.writeArrayFieldStart(name);
         for (MemberStatus node : nodes) {
             json.writeStartObject();
             write(json, node);
+            TaskCodec.write(json, status.tasks().of(node.view().member().id()));
             String zone = topology.attributesOf(node.view().member().id()).get(MemberEntry.ZONE);
             if (zone != null) {
                 json.writeStringField("zone", zone);

@@ -62,7 +62,7 @@ public final class CoordinatorService {
     private final Scheduler scheduler;
     private final OwnStorage storage;
     private final ClusterMembers cluster;
-    private final RunningTasks tasks = new RunningTasks();
+    private final RunningTasks tasks;
     private final Differences.Ports digests;
     private final RangeTransfer transfer;
     private final Moves moves;
@@ -114,6 +114,8 @@ public final class CoordinatorService {
             Listeners listeners) {
         this.view = view;
         scheduler = ports.scheduler();
+        tasks = new RunningTasks(ports.clock(), scheduler);
+        tasks.limit(config.tasks().limit());
         storage = new OwnStorage(ports.bus(), view.readGate(), ports.clock());
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());
         cluster = new ClusterMembers(config, starting, address, storage, view, ports, dependents(listeners));
@@ -159,11 +161,9 @@ public final class CoordinatorService {
         cluster.addTo(clusterHandlers, replication, paxos.voters(), moves, views);
         movePorts.addTo(clusterHandlers, moves, members.membership(), replication, views::current);
         voters.addTo(clusterHandlers, paxos);
-        watches.addTo(clusterHandlers);
-        new HomeService(paxos, repair, peers(), storage).addTo(clusterHandlers);
         new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
                 .addTo(clusterHandlers);
-        answerPurgesAndLists();
+        addOtherHandlers();
     }
 
     private VoterMonitor.Host voterHost(
@@ -173,7 +173,9 @@ public final class CoordinatorService {
         return new VoterMonitor.Host(settings, placement, cluster.members(), moves, scheduler, ports.entropy());
     }
 
-    private void answerPurgesAndLists() {
+    private void addOtherHandlers() {
+        watches.addTo(clusterHandlers);
+        new HomeService(paxos, repair, peers(), storage).addTo(clusterHandlers);
         clusterHandlers
                 .on(CoordinatorMessages.Purge.class, purge -> purges.purge(purge.request()))
                 .on(CoordinatorMessages.PurgeReserved.class, purge -> purges.purge(purge.request()))
@@ -306,6 +308,10 @@ public final class CoordinatorService {
 
     public Moves moves() {
         return moves;
+    }
+
+    public RunningTasks tasks() {
+        return tasks;
     }
 
     public ClusterViews views() {

@@ -49,6 +49,7 @@ public final class StatusService {
     private final Supplier<OldFilesStatus> oldFiles;
     private final VoterMonitor voters;
     private final Moves moves;
+    private final TaskService tasks;
     private final Supplier<String> accounts;
     private final ClusterClock clock;
     private final MeterRegistry registry;
@@ -65,6 +66,7 @@ public final class StatusService {
             NodeView view,
             VoterMonitor voters,
             Moves moves,
+            TaskService tasks,
             Supplier<String> accounts,
             ClusterClock clock,
             MeterRegistry registry) {
@@ -76,6 +78,7 @@ public final class StatusService {
         this.oldFiles = view::oldFiles;
         this.voters = voters;
         this.moves = moves;
+        this.tasks = tasks;
         this.accounts = accounts;
         this.clock = clock;
         this.registry = registry;
@@ -113,7 +116,8 @@ public final class StatusService {
                 quotas.get().usage().stream().map(StatusService::quota).toList(),
                 figure("kvorum.files.stale"),
                 oldFiles.get(),
-                figure("kvorum.purge.held.back.bytes"));
+                figure("kvorum.purge.held.back.bytes"),
+                tasks.statuses());
     }
 
     private static QuotaStatus quota(QuotaUsage usage) {

@@ -10,6 +10,7 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.status.ClusterTasks;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
 import io.kvorum.replication.status.NodeWarnings;
@@ -40,6 +41,7 @@ final class StatusSummary {
 
     ClusterStatus status() {
         Layout layout = view.layout();
+        ClusterTasks tasks = new ClusterTasks(told());
         return new ClusterStatus(
                 view,
                 nodes.stream()
@@ -53,11 +55,13 @@ final class StatusSummary {
                         FaultTolerance.shareWithoutQuorum(layout, QuorumSpec::w, ids(StatusSummary::writes))),
                 tolerates(layout),
                 view.move() == null ? null : MoveProgress.of(layout, view.move(), told()),
-                warnings(layout));
+                tasks,
+                warnings(layout, tasks));
     }
 
-    private List<String> warnings(Layout layout) {
+    private List<String> warnings(Layout layout, ClusterTasks tasks) {
         List<String> warnings = new ArrayList<>(NodeWarnings.of(told(), view.topology()::isMember));
+        warnings.addAll(tasks.warnings());
         // Omit zone warnings during a layout change, which may be their remedy.
         if (view.move() == null) {
             ZoneWarnings.missing(layout).ifPresent(warnings::add);

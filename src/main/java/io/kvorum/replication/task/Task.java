@@ -8,7 +8,8 @@ public interface Task {
      * Reports a finished step. A task that reports none for a long time counts as stalled, so failed attempts must not
      * be reported.
      *
-     * @param share how much of the whole task is done, from 0 to 1, including what was done before a restart
+     * @param share how much of the whole task is done, from 0 to 1, including what was done before a restart; NaN if
+     *     that is unknown
      * @param bytes the size of the records that the step sent, received or removed; 0 if it only compared digests
      * @return completes when the rate limit allows the next step, which is at once without a limit. Never fails
      */

@@ -32,7 +32,7 @@ class MonitoringDocumentsTest {
     private static final List<String> TARGET_LABELS = List.of("job", "instance", "namespace");
 
     /** What a query has beside series: the labels that it groups by, ranges, functions and keywords. */
-    private static final String NO_SERIES = "\\w+ by \\([^)]*\\)|\\[[^]]*]|\\w+\\(|\\b(or|Inf)\\b";
+    private static final String NO_SERIES = "\\w+ by \\([^)]*\\)|\\[[^]]*]|\\w+\\(|\\b(and|or|Inf)\\b";
 
     private static String scrape;
 

@@ -77,6 +77,7 @@ class MovePlanTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

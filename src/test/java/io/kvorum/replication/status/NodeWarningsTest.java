@@ -38,6 +38,7 @@ class NodeWarningsTest {
                 quotas,
                 staleFiles,
                 oldFiles,
+                null,
                 null);
     }
 
@@ -134,7 +135,8 @@ class NodeWarningsTest {
                 null,
                 null,
                 null,
-                bytes);
+                bytes,
+                null);
     }
 
     @Test

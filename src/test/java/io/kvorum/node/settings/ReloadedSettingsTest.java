@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class QuotaSettingTest {
+class ReloadedSettingsTest {
     @Test
     void sizes_and_shares_are_read_from_text_and_survive_json() {
         KvorumConfig config = Configs.of("storage.quotas=a=b:=40%, logs/=2GiB,=1000");
@@ -51,12 +51,12 @@ class QuotaSettingTest {
     void an_invalid_file_changes_nothing_and_other_settings_wait_for_a_restart(@TempDir Path directory) {
         Path path = TestAccounts.write(directory.resolve("node.json"), "{\"storage\": {\"quotas\": {\"a\": 1}}}");
         ConfigFile file = new ConfigFile(path, () -> ConfigLoader.load(Optional.of(path), Map.of(), Map.of()));
-        QuotaSetting setting = new QuotaSetting(file.loader().get());
+        ReloadedSettings setting = new ReloadedSettings(file.loader().get());
         FileWatch files = new FileWatch();
         List<List<Quota>> heard = new ArrayList<>();
-        try (LoggedLines lines = LoggedLines.of(QuotaSetting.class.getName())) {
+        try (LoggedLines lines = LoggedLines.of(ReloadedSettings.class.getName())) {
             setting.watch(files, file);
-            setting.listen(heard::add);
+            setting.listenToQuotas(heard::add);
 
             TestAccounts.write(path, "{\"storage\": {\"quotas\": {\"a\": \"lots\"}}}");
             files.look();

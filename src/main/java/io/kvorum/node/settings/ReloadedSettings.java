@@ -14,25 +14,32 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current value of {@code storage.quotas}, the only setting that a running node reloads from its configuration
- * file. Thread-safe.
+ * The current values of {@code storage.quotas} and {@code tasks.maxBytesPerSecond}, the only settings that a running
+ * node reloads from its configuration file. Thread-safe.
  */
-public final class QuotaSetting {
-    private static final Logger LOG = LoggerFactory.getLogger(QuotaSetting.class);
+public final class ReloadedSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadedSettings.class);
+
+    private static final Set<String> PATHS = Set.of("storage.quotas", "tasks.maxBytesPerSecond");
 
     private final KvorumConfig atStart;
-    private List<Quota> current;
-    private Consumer<List<Quota>> listener = quotas -> {};
+    private List<Quota> quotas;
+    private OptionalLong taskLimit;
+    private Consumer<List<Quota>> quotasListener = all -> {};
+    private Consumer<OptionalLong> taskLimitListener = limit -> {};
 
-    public QuotaSetting(KvorumConfig config) {
+    public ReloadedSettings(KvorumConfig config) {
         this.atStart = config;
-        this.current = config.storage().quotas();
+        this.quotas = config.storage().quotas();
+        this.taskLimit = config.tasks().limit();
     }
 
     /** Starts to watch the file for changes, unless it is a pipe, which can be read only once. Blocks. */
@@ -53,20 +60,27 @@ public final class QuotaSetting {
 
     private synchronized void take(KvorumConfig config) {
         JsonObject settings = config.toJson();
-        Object quotas = settings.getJsonObject("storage").getValue("quotas");
-        if (!config.storage().quotas().equals(current)) {
-            current = config.storage().quotas();
-            listener.accept(current);
-            LOG.info("Reloaded storage.quotas: {}", quotas);
+        if (!config.storage().quotas().equals(quotas)) {
+            quotas = config.storage().quotas();
+            quotasListener.accept(quotas);
+            String text = settings.getJsonObject("storage").getValue("quotas").toString();
+            LOG.info("Reloaded storage.quotas: {}", text);
             if (atStart.isGuarded()) {
-                Audit.event("quotas", "detail", quotas.toString());
+                Audit.event("quotas", "detail", text);
             }
+        }
+        if (!config.tasks().limit().equals(taskLimit)) {
+            taskLimit = config.tasks().limit();
+            taskLimitListener.accept(taskLimit);
+            LOG.info(
+                    "Reloaded tasks.maxBytesPerSecond: {}",
+                    Objects.toString(config.tasks().maxBytesPerSecond(), "no limit"));
         }
         JsonObject inForce = atStart.toJson();
         List<String> waiting = ConfigFields.all().stream()
                 .filter(field -> !Objects.equals(valueOf(field, settings), valueOf(field, inForce)))
                 .map(ConfigField::path)
-                .filter(path -> !path.equals("storage.quotas"))
+                .filter(path -> !PATHS.contains(path))
                 .toList();
         if (!waiting.isEmpty()) {
             LOG.warn(
@@ -80,8 +94,14 @@ public final class QuotaSetting {
     }
 
     /** Calls the listener with the current quotas, and again after each change. The listener must not block. */
-    public synchronized void listen(Consumer<List<Quota>> next) {
-        listener = next;
-        next.accept(current);
+    public synchronized void listenToQuotas(Consumer<List<Quota>> listener) {
+        quotasListener = listener;
+        listener.accept(quotas);
+    }
+
+    /** Like {@link #listenToQuotas}, for the rate limit of long tasks in bytes per second. */
+    public synchronized void listenToTaskLimit(Consumer<OptionalLong> listener) {
+        taskLimitListener = listener;
+        listener.accept(taskLimit);
     }
 }
