@@ -26,13 +26,16 @@ class Cassandra3(Subject):
     def start(self) -> None:
         storage_port, self.port = free_ports(2)
         shared = {"storage_port": storage_port, "native_port": self.port, "seeds": ",".join(HOSTS)}
-        template = string.Template((FILES / "cassandra.yaml").read_text())
+        template = self.settings()
         for i, host in enumerate(HOSTS):
             directory = self.stage.directory(f"cassandra{i + 1}")
             token = 2**64 * i // self.nodes - 2**63 + 1
             (directory / "cassandra.yaml").write_text(template.substitute(shared, host=host, token=token))
             self.run(Server(directory.name, self.command(directory), directory))
         self.await_ready()
+
+    def settings(self) -> string.Template:
+        return string.Template((FILES / "cassandra.yaml").read_text())
 
     def command(self, directory: Path) -> list[Any]:
         jars = self.options.cassandra / "server"

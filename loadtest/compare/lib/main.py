@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import fnmatch
 import http.client
 import os
 import shlex
@@ -21,6 +22,7 @@ import heap
 import idempotency
 import members
 import memory
+import operations
 import own_clients
 import repair
 import security
@@ -59,6 +61,7 @@ MODES = {
     "heap": heap,
     "memory": memory,
     "disk": disk,
+    "operations": operations,
     "engines": engines,
     "security": security,
 }
@@ -87,12 +90,23 @@ def ops(text: str) -> list[str]:
     return list(dict.fromkeys(names(text, own_clients.OPS)))
 
 
-def row_patterns(text: str) -> list[str]:
-    patterns = text.split(",")
-    unknown = [pattern for pattern in patterns if not ycsb_rows.matching([pattern])]
+def check_rows(root, options):
+    rows = list(operations.ROWS) if options.mode == "operations" else [row.name for row in ycsb_rows.ROWS]
+    unknown = [pattern for pattern in options.only if not fnmatch.filter(rows, pattern)]
     if unknown:
-        raise argparse.ArgumentTypeError(f"no row matches {', '.join(unknown)}; there are {', '.join(row.name for row in ycsb_rows.ROWS)}")
-    return patterns
+        root.error(f"no row matches {', '.join(unknown)}; there are {', '.join(rows)}")
+
+
+def check_operations(root, options):
+    if options.mode != "operations":
+        if options.application or options.keep:
+            root.error(f"only operations takes --application and --keep, found {options.mode}")
+    elif not set(options.subjects) <= set(operations.SUBJECTS):
+        root.error(f"operations measures {' and '.join(operations.SUBJECTS)}, found {', '.join(options.subjects)}")
+    elif len(options.baseline or []) > 1:
+        root.error(f"operations takes one --baseline, found {len(options.baseline)}")
+    elif options.data_mib < operations.LEAST_MIB:
+        root.error(f"operations needs a --data-mib of at least {operations.LEAST_MIB}, found {options.data_mib}")
 
 
 def jar_file(text):
@@ -124,16 +138,16 @@ def parser():
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="modes:\n"
         + "\n".join(f"  {name:14}{module.__doc__.splitlines()[0]}" for name, module in MODES.items())
-        + f"\n  {'all':14}All of them."
+        + f"\n  {'all':14}All of them but operations."
         + f"\n\nsubjects: {', '.join(SUBJECTS)}\n\n"
         + textwrap.fill(f"rows of ycsb: {', '.join(row.name for row in ycsb_rows.ROWS)}", 120, break_on_hyphens=False)
-        + "\n\n"
+        + f"\n\nrows of operations: {', '.join(operations.ROWS)}\n\n"
         "Every option may also come from the environment: --value-bytes is COMPARE_VALUE_BYTES.",
     )
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall and cores measure (default: all they can; ycsb: kvorum-3,etcd-3)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall, cores and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
@@ -144,13 +158,15 @@ def parser():
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
     add("--minutes", type=positive, metavar="N", help="of sessions and idempotency (default: 12)")
-    add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, engines and repair (default: 1024)")
-    add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240)")
+    add("--memory-mib", type=positive, metavar="N", help="the limit of a node in memory, disk, operations, engines and repair (default: 1024)")
+    add("--data-mib", type=positive, metavar="N", help="of the values in disk (default: 10240) and operations (default: 1024)")
+    add("--application", action="store_true", help="of operations: counts the failed calls of a light application beside them")
+    add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
     add("--random-keys", choices=disk.VALUES, help="disk only loads such values under random keys, and counts the bytes that the node writes")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and own-clients and ycsb")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and own-clients, ycsb and operations")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
-    add("--only", type=row_patterns, metavar="A,B", help="rows of ycsb, in which * matches any text (default: all)")
+    add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
     add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb: further JVM flags of Kvorum's nodes, but not of a baseline's")
@@ -192,6 +208,7 @@ DEFAULTS = {
     "java_opts": None,
     "out": ROOT / "target" / "compare",
     "data": None,
+    "keep": None,
 }
 
 
@@ -206,7 +223,8 @@ def options_of(arguments):
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
     quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
-    layers = (flags, from_environment, quick if flags["quick"] else {}, builds.DEFAULTS if flags["mode"] in ("builds", "members") else {}, defaults)
+    of_mode = {"builds": builds.DEFAULTS, "members": builds.DEFAULTS, "operations": operations.DEFAULTS}.get(flags["mode"], {})
+    layers = (flags, from_environment, quick if flags["quick"] else {}, of_mode, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
     options = types.SimpleNamespace(**{**flags, **merged})
     options.out = options.out.resolve()
@@ -214,10 +232,14 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "members", "startup", "vertx-client", "heap", "own-clients", "ycsb"):
-        root.error(f"only builds, members, startup, vertx-client, heap, own-clients and ycsb measure beside a --baseline, found {options.mode}")
-    if (options.profile or options.node_flags or flags["only"]) and options.mode not in ("ycsb", "all"):
-        root.error(f"only ycsb takes --only, --profile and --node-flags, found {options.mode}")
+    if options.baseline is not None and options.mode not in ("builds", "members", "startup", "vertx-client", "heap", "own-clients", "ycsb", "operations"):
+        root.error(f"only builds, members, startup, vertx-client, heap, own-clients, ycsb and operations measure beside a --baseline, found {options.mode}")
+    if (options.profile or options.node_flags) and options.mode not in ("ycsb", "all"):
+        root.error(f"only ycsb takes --profile and --node-flags, found {options.mode}")
+    if flags["only"] and options.mode not in ("ycsb", "operations", "all"):
+        root.error(f"only ycsb and operations take --only, found {options.mode}")
+    check_rows(root, options)
+    check_operations(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
         root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
     kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS, "ycsb": ycsb.SUBJECTS}.get(options.mode, ())
@@ -235,7 +257,8 @@ def needs(options):
     asked = chosen and options.mode in ("compare", "ycsb", "stall", "own-clients")
     etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
     libraries = [mode for mode in ("spring", "ycsb") if options.mode in (mode, "all")]
-    return etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "all") else [])
+    archive = [] if options.mode == "operations" else ["archive"]
+    return archive + etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "operations", "all") else [])
 
 
 class Context:
@@ -306,7 +329,7 @@ def told(options):
 def run(options):
     stage = Stage(options.data)
     try:
-        for mode in MODES if options.mode == "all" else [options.mode]:
+        for mode in [mode for mode in MODES if mode != "operations"] if options.mode == "all" else [options.mode]:
             started = {"mode": mode, "machine": describe(stage.root), "options": told(options), "versions": {}}
             context = Context(options, stage, Results(options.out, started))
             MODES[mode].run(context)
