@@ -48,7 +48,8 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
      *
      * @param presentN the cluster's N. With fewer members than a majority of N there are no voters, even if the members
      *     do not know that yet
-     * @param canMove whether all members support moves, enough of them respond, and the voters can elect one
+     * @param canMove whether all members support moves, enough of them respond, and the voters can elect one; or a move
+     *     is running
      * @param grows see {@link #makesGrow}
      * @throws KvorumException MEMBER_CONFLICT if the node cannot join as it is, NOT_READY if it should ask again later
      */

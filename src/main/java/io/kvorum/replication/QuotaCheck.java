@@ -151,6 +151,9 @@ final class QuotaCheck {
         if (!settings.retention().isLimited()) {
             return ". Deleted keys still use some of the quota, because tombstones.keepSeconds is 0";
         }
+        if (layout.get().isMoving()) {
+            return ". Deleted and expired keys keep using some of the quota until the layout change ends";
+        }
         List<String> down = layout.get().ring().nodes().stream()
                 .filter(node -> !ports.replicas().isUp(node))
                 .toList();

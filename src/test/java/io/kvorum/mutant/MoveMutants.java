@@ -21,6 +21,8 @@ final class MoveMutants {
     private static final String ZONES = "sim.moves.MoveZoneSchedulesTest#";
     private static final String WATCHES = "sim.moves.MoveWatchSchedulesTest#";
     private static final String ABSENT = "sim.moves.AbsentMemberSchedulesTest#";
+    private static final String REBOOTS = "sim.moves.MoveRebootSchedulesTest#";
+    private static final String OUTAGES = "replication/moves/Outages.java";
     private static final String QUORUMS_WITHOUT =
             "replication.moves.MovePlannerTest#no_move_begins_without_members_that_a_quorum_of_either_layout_needs";
     private static final String MISSED_TWO =
@@ -190,10 +192,63 @@ final class MoveMutants {
                     .in(PLANNER, "said.copy() == Readiness.Copy.LOST", "false")
                     .caughtByTest(MEMBERS + "next_replica_loses_its_disk", "the disk must be lost during the move"),
             Mutant.of("outage-calls-no-move-off", "A move goes on although its next layout has no quorum.")
-                    .in(MOVES, "&& outages.lacksQuorum()", "&& false")
+                    .in(MOVES, "&& outages.failsRequests()", "&& false")
                     .caughtByTest(
                             FAULTS + "move_whose_next_layout_lacks_a_quorum_is_called_off_and_begins_again",
                             "two newcomers must die"));
+
+    private static final List<Mutant> WAITS = List.of(
+            Mutant.of("rebooting-member-is-absent", "A move goes on without a member after a minute.")
+                    .in(PLANNER, "? SHORT_WAIT : UNTIL_ABSENT", "? SHORT_WAIT : SHORT_WAIT")
+                    .caughtByTest(REBOOTS + "move_waits_through_the_reboot_of_any_node", "it only causes copying"),
+            Mutant.of("reboot-calls-a-move-off", "A move is called off after a minute without a node that it needs.")
+                    .in(PLANNER, "? SHORT_WAIT : UNTIL_CALLED_OFF", "? SHORT_WAIT : SHORT_WAIT")
+                    .caughtByTest(REBOOTS + "move_waits_through_the_reboot_of_any_node", "it only discards the copy"),
+            Mutant.of("move-waits-for-ever", "A move is not called off although its newcomer never returns.")
+                    .in(PLANNER, "isDownFor(id, untilCalledOff(id))", "false")
+                    .caughtByTest(
+                            REBOOTS + "move_is_called_off_after_an_hour_without_its_newcomer_and_says_so",
+                            "a newcomer must be dead for an hour"),
+            Mutant.of("any-outage-calls-a-move-off", "A move is called off although that restores no quorum.")
+                    .in(
+                            OUTAGES,
+                            "!MoveQuorums.failsRequests(layout, down)",
+                            "MoveQuorums.servesAll(layout.next(), down)")
+                    .caughtByTest(
+                            REBOOTS + "move_waits_for_members_without_which_the_current_layout_lacks_quorums_too",
+                            "two of five members must reboot together"),
+            Mutant.of(
+                            "first-nodes-back-call-a-move-off",
+                            "After a power loss, a move waits only three seconds for its quorums.")
+                    .in(OUTAGES, "followsOutage = moving;", "")
+                    .caughtByTest(
+                            REBOOTS + "move_outlasts_a_power_loss_of_all_nodes_that_return_at_different_times",
+                            "all nodes must stop at once"),
+            Mutant.of("join-calls-a-move-off", "A node that asks to join during a move becomes a member at once.")
+                    .in(MOVES, "allowsAbsence() && membership.layout().isMoving()", "false")
+                    .caughtByTest(
+                            REBOOTS + "node_that_asks_to_join_while_no_move_could_begin_waits_for_the_running_one",
+                            "a member that the move needs must be down"),
+            Mutant.of("leave-calls-a-join-off", "One of N members leaves immediately although a move is adding a node.")
+                    .in("replication/moves/OperatorRequests.java", "!hasSpare && replacements.isEmpty()", "!hasSpare")
+                    .caughtByTest(
+                            REBOOTS + "removing_a_dead_one_of_three_members_keeps_the_move_that_adds_a_fourth",
+                            "it only discards the copy"),
+            Mutant.of(
+                            "newcomer-is-not-repaired",
+                            "After the switch, a newcomer lacks the writes that it missed for a day.")
+                    .in("replication/repair/Repair.java", "compareAfterSwitch(after.layout().last(), before, now);", "")
+                    .caughtByTest(
+                            REBOOTS + "newcomer_gets_the_writes_that_it_missed_after_its_copy",
+                            "nobody may read the key meanwhile"),
+            Mutant.of("no-sweep-during-a-move", "Expired values keep their bytes until the move ends.")
+                    .in(
+                            "replication/purge/Purges.java",
+                            "&& ports.clock().isConfirmed();",
+                            "&& ports.clock().isConfirmed() && !host.members().membership().layout().isMoving();")
+                    .caughtByTest(
+                            "sim.moves.MoveExpirySchedulesTest#sessions_do_not_fill_the_memory",
+                            "the move must outlast many values"));
 
     private static final List<Mutant> NEWCOMERS = List.of(
             Mutant.of(
@@ -290,7 +345,7 @@ final class MoveMutants {
                     .in(COPY, "topology.layout().absent().equals(absent)", "absent != null")
                     .caughtByTest(
                             ABSENT + "move_keeps_its_copy_and_goes_on_when_a_member_dies",
-                            "a member must be dead for a minute"),
+                            "a member must be dead for a quarter of an hour"),
             Mutant.of(
                             "absent-member-has-only-copy",
                             "A move does without a member that may have the only copy of a write.")
@@ -359,6 +414,7 @@ final class MoveMutants {
                     NEWS,
                     COPIES,
                     CALL_OFFS,
+                    WAITS,
                     NEWCOMERS,
                     ZONES_AND_RANGES,
                     ABSENT_MEMBERS,

@@ -36,6 +36,7 @@ class MoveSimulationTest {
         "switched from n=5 to n=3",
         "switched W and R",
         "zone lost",
+        "move waited through a reboot",
         "members confirmed",
         "zone died for good",
         "dead members replaced",

@@ -156,7 +156,8 @@ final class ClusterMembers implements Members.Ports {
         }
         UnaryOperator<Topology> admission = current -> {
             VotingStatus voting = voters.status();
-            boolean canMove = voting != null && !voting.state().equals(VotingStatus.WAITING) && moves.canAddNode();
+            boolean canMove = moves.defersJoins()
+                    || (voting != null && !voting.state().equals(VotingStatus.WAITING) && moves.canAddNode());
             int n = membership.layout().spec().n();
             boolean grows = applicant.makesGrow(current, n, config.quorum().isNGiven());
             return applicant.admittedTo(current, join.member(), n, canMove, grows);

@@ -148,6 +148,11 @@ final class ClusterMoves implements MovePorts, TopologyListener {
     }
 
     @Override
+    public boolean answers(String node) {
+        return peers.answers(node);
+    }
+
+    @Override
     public Future<NodeStatus> status(Member node) {
         return node.id().equals(config.node().id())
                 ? bus.ask(new StatusMessages.GetStatus(), config.quorum().peerTimeoutMs())

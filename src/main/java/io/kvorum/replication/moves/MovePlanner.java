@@ -14,13 +14,16 @@ import io.kvorum.replication.Layout;
 import io.kvorum.replication.paxos.voters.LayoutProposer.Reports;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.text.NodeNames;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,7 +34,7 @@ import java.util.stream.Stream;
  * @param takesNewcomersQuorum whether a lone member has no configured N, and therefore waits for as many nodes as the
  *     newcomers expect
  * @param reachable whether the last call to a node succeeded
- * @param overdue whether a node has been down for so long that a move should not wait for it
+ * @param downtime see {@link Outages#downtime}
  * @param allowsAbsence whether the cluster's level lets a move go on without members
  */
 record MovePlanner(
@@ -40,11 +43,26 @@ record MovePlanner(
         boolean takesNewcomersQuorum,
         Reports reports,
         Predicate<String> reachable,
-        Predicate<String> overdue,
+        Function<String, Duration> downtime,
         boolean allowsAbsence) {
     /** The remedy for a node that does not respond. Removing nodes that are only cut off can bring deleted keys back. */
     static final String START_OR_REMOVE =
             "Start any node that is down. If you are sure that it has stopped for good, remove it with \"kvorum cluster leave\"";
+
+    /**
+     * How long a running move waits for a member before it goes on without it. This outlasts a reboot, because the
+     * other replicas then have more to copy, and the move may be unable to spare the next member that stops.
+     */
+    private static final Duration UNTIL_ABSENT = Duration.ofMinutes(15);
+
+    /** How long a running move waits for a node that it cannot do without. Nothing is purged meanwhile. */
+    private static final Duration UNTIL_CALLED_OFF = Duration.ofHours(1);
+
+    /**
+     * How long a running move waits for a node that an operator has removed since. Below level 7 this holds for all
+     * nodes, because older voters wait no longer.
+     */
+    private static final Duration SHORT_WAIT = Duration.ofMinutes(1);
 
     /** The name of the fact, in a refusal, that says how many nodes are missing. */
     private static final String LACKING = "lacking";
@@ -98,34 +116,76 @@ record MovePlanner(
             return new Elect(layout.calledOff());
         }
         List<String> absent = present.nodes().stream()
-                .filter(id -> layout.absent().contains(id) || overdue.test(id))
+                .filter(id -> layout.absent().contains(id) || (topology.isMember(id) && isDownFor(id, untilAbsent(id))))
                 .toList();
-        if (absent.size() > layout.absent().size()) {
-            return new Elect(canDoWithout(absent, move) ? layout.continuedWithout(absent) : layout.calledOff());
+        if (absent.size() > layout.absent().size() && canDoWithout(absent, move)) {
+            return new Elect(layout.continuedWithout(absent));
+        }
+        List<String> needed = present.nodes().stream()
+                .filter(id -> !layout.absent().contains(id))
+                .toList();
+        if (needed.stream().anyMatch(id -> isDownFor(id, untilCalledOff(id)))) {
+            return new Elect(layout.calledOff());
         }
         List<String> copying = move.members().ids().stream()
-                .filter(id -> !absent.contains(id) && copyOf(id) != Readiness.Copy.DONE)
+                .filter(id -> !layout.absent().contains(id) && copyOf(id) != Readiness.Copy.DONE)
                 .toList();
         if (!copying.isEmpty()) {
-            return awaitingCopies(copying, absent);
+            return awaitingCopies(
+                    copying, needed.stream().filter(reachable.negate()).toList());
         }
         LayoutChange wanted = layout.wanted();
         return new Elect(layout.switched(
                 wanted == null || wanted.isMetBy(topology.adopt(layout.switched(null))) ? null : wanted));
     }
 
-    private Wait awaitingCopies(List<String> copying, List<String> absent) {
-        List<String> down = present.nodes().stream()
-                .filter(id -> !absent.contains(id) && !reachable.test(id))
-                .toList();
+    private Duration untilAbsent(String member) {
+        return isRemoved(member) ? SHORT_WAIT : UNTIL_ABSENT;
+    }
+
+    private Duration untilCalledOff(String id) {
+        return !allowsAbsence || (topology.isJoining(id) && isRemoved(id)) ? SHORT_WAIT : UNTIL_CALLED_OFF;
+    }
+
+    /** Whether an operator has requested the node's removal since the running move began. */
+    private boolean isRemoved(String id) {
+        ElectedLayout layout = topology.layout();
+        return layout.leadsTo(id)
+                && layout.wanted() != null
+                && layout.wanted().leaving().contains(id);
+    }
+
+    private boolean isDownFor(String id, Duration time) {
+        return downtime.apply(id).compareTo(time) >= 0;
+    }
+
+    /** @param down the nodes that do not respond, and are not absent */
+    private Wait awaitingCopies(List<String> copying, List<String> down) {
+        List<String> absent = topology.layout().absent();
         return new Wait(
                 "Waiting for " + NodeNames.format(copying) + " to finish copying keys"
-                        + (down.isEmpty() ? "" : ", and up to a minute for " + NodeNames.format(down) + " to respond")
+                        + (down.isEmpty() ? "" : ", and " + describeWaitFor(down))
                         + (absent.isEmpty() ? "" : ". The move goes on without " + NodeNames.format(absent)),
                 Stream.concat(copying.stream(), down.stream())
                         .distinct()
                         .sorted()
                         .toList());
+    }
+
+    /** Says how much longer the running move waits for these nodes, what happens then, and how to shorten the wait. */
+    private String describeWaitFor(List<String> down) {
+        ElectedLayout layout = topology.layout();
+        boolean goesOn = canDoWithout(
+                Stream.concat(layout.absent().stream(), down.stream()).toList(), layout.next());
+        LongSummaryStatistics left = down.stream()
+                .map(id -> (goesOn ? untilAbsent(id) : untilCalledOff(id)).minus(downtime.apply(id)))
+                .mapToLong(time -> time.minusNanos(1).toMinutes() + 1)
+                .summaryStatistics();
+        long minutes = goesOn ? left.getMax() : left.getMin();
+        return "up to " + (minutes <= 1 ? "a minute" : minutes + " minutes") + " for " + NodeNames.format(down)
+                + " to respond. After that, the move "
+                + (goesOn ? "goes on without " + (down.size() == 1 ? "it" : "them") : "is called off")
+                + ". No deleted keys are purged during a move. " + START_OR_REMOVE;
     }
 
     /** Whether the move can go on without these nodes. It never can without a joining node. */
@@ -181,7 +241,7 @@ record MovePlanner(
     private Step towardsBeginning(LayoutChange wantedOrNull) {
         LayoutChange wanted = Objects.requireNonNullElse(wantedOrNull, LayoutChange.NONE);
         List<String> absent = topology.memberIds().stream()
-                .filter(id -> allowsAbsence && overdue.test(id) && !reachable.test(id))
+                .filter(id -> allowsAbsence && isDownFor(id, Outages.BEFORE_MOVE) && !reachable.test(id))
                 .toList();
         if (!absent.isEmpty() && !MoveQuorums.canMoveFrom(present, absent)) {
             return lackingQuorum(absent);

@@ -13,6 +13,9 @@ public interface MovePorts {
     /** Whether the last call to the node succeeded; true for this node. */
     boolean reachable(String node);
 
+    /** Like {@link #reachable}, but false until the node has responded to a call. */
+    boolean answers(String node);
+
     /** Asks a node for its status. The node may be this node, or a departed node. */
     Future<NodeStatus> status(Member node);
 

@@ -5,13 +5,19 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.Coverage;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.Ring;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** Decides whether a move can do without some members. Pure logic. */
+/** Decides whether a move can do without some nodes. Pure logic. */
 final class MoveQuorums {
+    /** How many replicas a read, a write and a Paxos round need. */
+    private static final List<ToIntFunction<QuorumSpec>> REQUESTS =
+            List.of(QuorumSpec::r, QuorumSpec::w, QuorumSpec::majority);
+
     private MoveQuorums() {}
 
     /**
@@ -27,8 +33,33 @@ final class MoveQuorums {
         return holdWithout(next, absent, MoveQuorums::ofRequests);
     }
 
+    /** Whether the layout can serve all requests while these nodes are down. Its next layout does not count. */
+    static boolean servesAll(Layout layout, Collection<String> down) {
+        return keysLacking(layout, down, MoveQuorums::ofRequests).isEmpty();
+    }
+
+    /** Whether, while these nodes are down, the running move fails requests that the current layout alone would serve. */
+    static boolean failsRequests(Layout moving, Collection<String> down) {
+        return !servesAll(moving.next(), down)
+                && REQUESTS.stream().anyMatch(required -> !keysLacking(moving.next(), down, required)
+                        .minus(keysLacking(moving, down, required))
+                        .isEmpty());
+    }
+
+    /** The keys that have fewer than the required replicas while these nodes are down. */
+    private static KeyRanges keysLacking(Layout layout, Collection<String> down, ToIntFunction<QuorumSpec> required) {
+        Ring ring = layout.ring();
+        int spare = Math.min(layout.spec().n(), ring.nodes().size()) - required.applyAsInt(layout.spec());
+        List<String> missing = down.stream().filter(ring.members()::contains).toList();
+        return missing.size() <= spare
+                ? KeyRanges.NONE
+                : KeyRanges.inAtLeast(
+                        Math.max(0, spare + 1),
+                        missing.stream().map(ring::rangesOf).toList());
+    }
+
     /** The number of replicas that is enough for a read, a write and a Paxos round. */
-    static int ofRequests(QuorumSpec spec) {
+    private static int ofRequests(QuorumSpec spec) {
         return Math.max(spec.majority(), Math.max(spec.w(), spec.r()));
     }
 

@@ -10,6 +10,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.text.NodeNames;
@@ -135,15 +136,30 @@ final class OperatorRequests {
     Future<?> leave(String id, long deadlineNanos) {
         Topology topology = membership.topology();
         QuorumSpec present = membership.layout().spec();
-        if (topology.members().size() <= present.n()) {
+        boolean hasSpare = topology.members().size() > present.n();
+        List<Member> replacements = hasSpare ? List.of() : spareNewcomers(topology);
+        if (!hasSpare && replacements.isEmpty()) {
             // Every member has all keys already, and no move leads to fewer than N members.
             return membership.leave(id);
         }
         LayoutChange change = LayoutChange.removing(List.of(id));
-        return fit.plan(MovePlanner.move(topology, change, List.of(), present))
+        return fit.plan(MovePlanner.move(topology, change, replacements, present))
                 .compose(alone -> Departure.needsMove(id, topology, alone)
                         ? leaveByMoveIfPossible(id, topology, alone, reachableNewcomers(topology), deadlineNanos)
                         : leaveImmediately(id, alone));
+    }
+
+    /** The nodes that the running move adds, if it leads to enough members for one to leave; otherwise empty. */
+    private List<Member> spareNewcomers(Topology topology) {
+        Layout present = membership.layout();
+        if (!present.isMoving()) {
+            return List.of();
+        }
+        List<Member> newcomers = topology.joining().stream()
+                .filter(node -> topology.layout().leadsTo(node.id()))
+                .toList();
+        int n = Math.max(present.spec().n(), present.next().spec().n());
+        return topology.members().size() + newcomers.size() > n ? newcomers : List.of();
     }
 
     private List<String> reachableNewcomers(Topology topology) {
@@ -156,7 +172,7 @@ final class OperatorRequests {
     /**
      * Plans the leave together with the outstanding changes, and requests that move if it can finish.
      *
-     * @param alone the plan of a move that only removes the leaver
+     * @param alone the plan of a move that removes the leaver, and adds nodes only if too few members would remain
      * @param newcomers the joining nodes that the plan includes even if no operator has named them
      */
     private Future<Void> leaveByMoveIfPossible(

@@ -1,83 +1,113 @@
 package io.kvorum.replication.moves;
 
+import io.kvorum.cluster.VoterList;
 import io.kvorum.replication.Layout;
-import io.kvorum.ring.KeyRanges;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Detects when nodes have been down for so long that a move should no longer wait for them. */
+/** Measures how long nodes have been down, and how long a move has therefore failed requests. */
 final class Outages {
-    /**
-     * How long requests may fail for lack of a quorum in the next layout. A shorter pause of a node does not waste the
-     * keys copied so far.
-     */
-    private static final long WITHOUT_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     /** How long a move waits for a member before it begins. One failed call should not cause additional copying. */
-    private static final long BEFORE_MOVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final Duration BEFORE_MOVE = Duration.ofSeconds(5);
+
+    /** How long requests may fail because of a move. A shorter pause of a node does not waste the keys copied so far. */
+    private static final Duration WITHOUT_QUORUM = Duration.ofSeconds(3);
 
     /**
-     * How long a running move waits for a node, which is longer than a restart. Expired values are not removed during a
-     * move, so it must not wait forever.
+     * The same after an outage of the current layout. Its requests have been failing anyway, and nodes that went down
+     * together seldom return within seconds of each other.
      */
-    private static final long DURING_MOVE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration WITHOUT_QUORUM_AFTER_OUTAGE = Duration.ofMinutes(1);
 
     private final Map<String, Long> downSinceNanos = new HashMap<>();
-    private long quorumSeenNanos;
-    private long resetNanos;
     private long nowNanos;
     private boolean isMoving;
 
-    /** Checks which nodes are reachable. Call this twice a second. */
-    void observe(Layout layout, Predicate<String> reachable, long observedNanos) {
+    /** Since when the running move has counted the nodes' downtime. */
+    private long waitingSinceNanos;
+
+    /** Since when the move has failed requests that the current layout alone would serve; null if it does not. */
+    private Long failingSinceNanos;
+
+    /** Whether the current layout may have lacked a quorum since both layouts last had all their quorums. */
+    private boolean followsOutage;
+
+    /**
+     * Checks which nodes are down. Call this twice a second.
+     *
+     * @param reachable whether the last call to a node succeeded; true before the first call has ended
+     * @param answers the same, but false before the first call has ended
+     */
+    void observe(Layout layout, Predicate<String> reachable, Predicate<String> answers, long observedNanos) {
         nowNanos = observedNanos;
         isMoving = layout.isMoving();
-        Set<String> down = layout.nodes().stream().filter(reachable.negate()).collect(Collectors.toSet());
+        Set<String> down = nodesExcept(layout, reachable);
         downSinceNanos.keySet().retainAll(down);
         down.forEach(node -> downSinceNanos.putIfAbsent(node, nowNanos));
-        if (!isMoving || down.isEmpty() || hasQuorums(layout.next(), down)) {
-            quorumSeenNanos = nowNanos;
+        if (isMoving) {
+            observeMove(layout, down, nodesExcept(layout, answers));
         }
     }
 
-    private static boolean hasQuorums(Layout layout, Set<String> down) {
-        Map<String, KeyRanges> holding = layout.nodes().stream()
-                .filter(node -> !down.contains(node))
-                .collect(Collectors.toMap(node -> node, node -> KeyRanges.ALL));
-        return layout.isCoveredBy(holding, MoveQuorums::ofRequests);
+    private static Set<String> nodesExcept(Layout layout, Predicate<String> excepted) {
+        return layout.nodes().stream().filter(excepted.negate()).collect(Collectors.toSet());
     }
 
-    /** Restarts the timeouts of a running move, when a move has begun or ended, or this node has started. */
+    private void observeMove(Layout layout, Set<String> down, Set<String> unheard) {
+        long up =
+                layout.ring().nodes().stream().filter(id -> !down.contains(id)).count();
+        if (up < VoterList.majorityOf(layout.ring().nodes().size())) {
+            // This node may be the one that is cut off, or the first to return, and then knows nothing of the others.
+            waitingSinceNanos = nowNanos;
+        }
+        if (!MoveQuorums.servesAll(layout, down)) {
+            followsOutage = true;
+        } else if (followsOutage && MoveQuorums.servesAll(layout.next(), unheard)) {
+            followsOutage = !MoveQuorums.servesAll(layout, unheard);
+        }
+        if (!MoveQuorums.failsRequests(layout, down)) {
+            failingSinceNanos = null;
+        } else if (failingSinceNanos == null) {
+            failingSinceNanos = nowNanos;
+        }
+    }
+
+    /** Notes that this node has started. If a move is running, all nodes may have been down. */
+    void started(boolean moving, long observedNanos) {
+        reset(moving, observedNanos);
+        followsOutage = moving;
+    }
+
+    /** Restarts the timeouts of a running move, when a move has begun or ended. */
     void reset(boolean moving, long observedNanos) {
         isMoving = moving;
         nowNanos = observedNanos;
-        quorumSeenNanos = observedNanos;
-        resetNanos = observedNanos;
+        waitingSinceNanos = observedNanos;
+        failingSinceNanos = null;
+        followsOutage = false;
     }
 
-    /** Whether the next layout has lacked a quorum for so long that the move should be called off. */
-    boolean lacksQuorum() {
-        return nowNanos - quorumSeenNanos >= WITHOUT_QUORUM_NANOS;
+    /** Whether the move has failed requests for so long that it should be called off. */
+    boolean failsRequests() {
+        Duration tolerated = followsOutage ? WITHOUT_QUORUM_AFTER_OUTAGE : WITHOUT_QUORUM;
+        return failingSinceNanos != null && nowNanos - failingSinceNanos >= tolerated.toNanos();
     }
 
-    /** Whether the node has been down for so long that the running move, or else the next one, should not wait for it. */
-    boolean isOverdue(String node) {
-        return isMoving
-                ? isDownFor(node, DURING_MOVE_NANOS) && nowNanos - resetNanos >= DURING_MOVE_NANOS
-                : isDown(node);
+    /** How long the node has been down. During a move, only the time that the move has waited for it counts. */
+    Duration downtime(String node) {
+        return Duration.ofNanos(isMoving ? Math.min(downNanos(node), nowNanos - waitingSinceNanos) : downNanos(node));
     }
 
     /** Whether more than a passing failure keeps the node from responding. */
     boolean isDown(String node) {
-        return isDownFor(node, BEFORE_MOVE_NANOS);
+        return downNanos(node) >= BEFORE_MOVE.toNanos();
     }
 
-    private boolean isDownFor(String node, long nanos) {
-        Long since = downSinceNanos.get(node);
-        return since != null && nowNanos - since >= nanos;
+    private long downNanos(String node) {
+        return nowNanos - downSinceNanos.getOrDefault(node, nowNanos);
     }
 }

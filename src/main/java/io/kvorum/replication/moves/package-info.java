@@ -12,6 +12,9 @@
  * <p>From level 7, the voters can declare members <em>absent</em> from a move, at its beginning or later. Steps 3 and 4
  * then do without them.
  *
+ * <p>Calling a move off discards what its joining nodes have copied. A move therefore waits for nodes that are down,
+ * unless it fails requests that the current layout alone would serve.
+ *
  * <p>Invariants:
  *
  * <ol>

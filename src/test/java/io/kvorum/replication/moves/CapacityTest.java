@@ -63,6 +63,11 @@ class CapacityTest implements MovePorts {
     }
 
     @Override
+    public boolean answers(String node) {
+        return reachable(node);
+    }
+
+    @Override
     public Future<NodeStatus> status(Member node) {
         long used = Math.round(membership.ring().rangesOf(node.id()).share() * 100 * MIB);
         return reachable(node.id())

@@ -23,6 +23,7 @@ import io.kvorum.replication.moves.MovePlanner.Step;
 import io.kvorum.replication.moves.MovePlanner.Wait;
 import io.kvorum.replication.paxos.voters.LayoutProposer.Reports;
 import io.kvorum.testing.Rings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,7 @@ class MovePlannerTest {
     private boolean votersAreSettled = true;
     private boolean hasNewMark;
     private boolean allowsAbsence = true;
-    private final Set<String> overdue = new TreeSet<>();
+    private final Map<String, Duration> downtime = new TreeMap<>();
     private final Set<String> withVotes = new TreeSet<>();
 
     /** Every node has reported that it is ready and has copied, but for the unusual ones. */
@@ -57,7 +58,7 @@ class MovePlannerTest {
                 takesNewcomersQuorum,
                 new Reports(votersAreMembers, votersAreSettled, hasNewMark, said, withVotes),
                 id -> !down.contains(id),
-                overdue::contains,
+                id -> downtime.getOrDefault(id, Duration.ZERO),
                 allowsAbsence);
     }
 
@@ -114,8 +115,12 @@ class MovePlannerTest {
     }
 
     private void die(String nodes) {
+        stop(nodes, Duration.ofHours(1));
+    }
+
+    private void stop(String nodes, Duration time) {
         down.addAll(ids(nodes));
-        overdue.addAll(ids(nodes));
+        ids(nodes).forEach(id -> downtime.put(id, time));
     }
 
     @Test
@@ -162,9 +167,35 @@ class MovePlannerTest {
 
         die("b");
         assertThat(next(without)).isEqualTo(new Elect(without.layout().calledOff()));
-        overdue.clear();
+        downtime.clear();
         die("d");
         assertThat(next(moving)).isEqualTo(new Elect(moving.layout().calledOff()));
+    }
+
+    @Test
+    void a_move_waits_a_quarter_of_an_hour_for_a_member_and_a_minute_if_an_operator_has_removed_it() {
+        Topology removing = wanting(moving, LayoutChange.removing(ids("c")));
+        unusual.put("c", Readiness.NONE);
+        stop("c", Duration.ofSeconds(59));
+        assertThat(waited(moving).detail()).contains("up to 15 minutes for c", "goes on without it");
+        assertThat(waited(removing).detail()).contains("up to a minute for c");
+
+        stop("c", Duration.ofMinutes(1));
+        assertThat(waited(moving).detail()).contains("up to 14 minutes for c");
+        assertThat(next(removing)).isEqualTo(new Elect(removing.layout().continuedWithout(ids("c"))));
+
+        stop("c", Duration.ofMinutes(15));
+        assertThat(next(moving)).isEqualTo(new Elect(moving.layout().continuedWithout(ids("c"))));
+    }
+
+    @Test
+    void a_move_waits_an_hour_for_a_member_that_it_cannot_spare() {
+        Topology without = moving.adopt(moving.layout().continuedWithout(ids("c")));
+        unusual.put("b", Readiness.NONE);
+
+        stop("b", Duration.ofMinutes(20));
+
+        assertThat(waited(without).detail()).contains("up to 40 minutes for b", "is called off");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.testing.Rings;
 import java.util.concurrent.TimeUnit;
@@ -17,32 +18,76 @@ class OutagesTest {
     private final Outages outages = new Outages();
 
     private Outages observed(Layout layout, String up, long second) {
-        outages.observe(layout, ids(up)::contains, TimeUnit.SECONDS.toNanos(second));
+        outages.observe(layout, ids(up)::contains, ids(up)::contains, TimeUnit.SECONDS.toNanos(second));
         return outages;
     }
 
     @Test
     void a_next_layout_without_a_quorum_is_given_three_seconds() {
-        assertThat(observed(moving, "abcd", 10).lacksQuorum()).isFalse();
-        assertThat(observed(moving, "abc", 12).lacksQuorum()).isFalse();
-        assertThat(observed(moving, "abc", 13).lacksQuorum()).isTrue();
+        assertThat(observed(moving, "abcd", 1).failsRequests()).isFalse();
+        assertThat(observed(moving, "abc", 10).failsRequests()).isFalse();
+        assertThat(observed(moving, "abc", 12).failsRequests()).isFalse();
+        assertThat(observed(moving, "abc", 13).failsRequests()).isTrue();
     }
 
     @Test
-    void a_running_move_gives_each_node_a_minute() {
-        assertThat(observed(moving, "abcd", 50).isOverdue("e")).isFalse();
-        assertThat(observed(moving, "abc", 109).isOverdue("e")).isFalse();
-        assertThat(observed(moving, "abc", 110).isOverdue("e")).isTrue();
-        assertThat(outages.isOverdue("d")).isFalse();
-        assertThat(observed(moving, "abcde", 111).isOverdue("e")).isFalse();
+    void requests_that_the_current_layout_would_fail_too_do_not_count() {
+        Layout growing = Layout.of(moving(applied(founded("abcde"), "f"), "abcdef"), Rings.USUAL, 20);
+
+        observed(growing, "abcf", 0);
+        assertThat(observed(growing, "abcf", 1_000).failsRequests()).isFalse();
+
+        observed(growing, "abc", 1_001);
+        assertThat(observed(growing, "abc", 1_061).failsRequests()).isTrue();
+    }
+
+    @Test
+    void reads_count_although_the_current_layout_serves_no_writes() {
+        Layout allWrite = Layout.of(moving(applied(founded("abc"), "de"), "abcde"), new QuorumSpec(3, 3, 1), 20);
+
+        observed(allWrite, "ab", 0);
+        assertThat(observed(allWrite, "ab", 60).failsRequests()).isTrue();
+    }
+
+    @Test
+    void after_an_outage_the_next_layout_is_given_a_minute_until_it_has_had_its_quorums() {
+        observed(moving, "a", 0);
+        observed(moving, "abc", 100);
+        assertThat(observed(moving, "abc", 159).failsRequests()).isFalse();
+        assertThat(observed(moving, "abc", 160).failsRequests()).isTrue();
+
+        observed(moving, "abcd", 161);
+        observed(moving, "abc", 162);
+        assertThat(observed(moving, "abc", 165).failsRequests()).isTrue();
+    }
+
+    @Test
+    void a_start_counts_as_an_outage_until_enough_nodes_have_answered() {
+        outages.started(true, 0);
+        outages.observe(moving, node -> true, ids("abc")::contains, 0);
+
+        observed(moving, "abc", 1);
+        assertThat(observed(moving, "abc", 60).failsRequests()).isFalse();
+    }
+
+    @Test
+    void a_running_move_counts_the_downtime_of_each_node_while_most_members_are_up() {
+        observed(moving, "abcd", 50);
+        assertThat(observed(moving, "abc", 110).downtime("e")).hasSeconds(60);
+        assertThat(outages.downtime("d")).isZero();
+
+        observed(moving, "a", 5_000);
+        assertThat(observed(moving, "ab", 5_001).downtime("e")).hasSeconds(1);
+        assertThat(observed(moving, "abcde", 5_002).downtime("e")).isZero();
     }
 
     @Test
     void before_a_move_a_member_is_given_five_seconds_and_no_lack_of_a_quorum_counts() {
         Layout resting = Layout.of(founded("abc"), Rings.USUAL, 20);
 
-        assertThat(observed(resting, "a", 100).isOverdue("b")).isFalse();
-        assertThat(observed(resting, "a", 105).isOverdue("b")).isTrue();
-        assertThat(outages.lacksQuorum()).isFalse();
+        assertThat(observed(resting, "a", 100).isDown("b")).isFalse();
+        assertThat(observed(resting, "a", 105).isDown("b")).isTrue();
+        assertThat(outages.downtime("b")).hasSeconds(5);
+        assertThat(outages.failsRequests()).isFalse();
     }
 }

@@ -68,6 +68,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private final MoveHistory moves;
 
     private final List<SimNode> nodes = new ArrayList<>();
+    private final Map<String, SimNode> byId = new HashMap<>();
     private final Map<String, SimNode> byAddress = new HashMap<>();
     private final Map<Dot, Written> writtenUnder = new HashMap<>();
     /** Nodes that may have left, for somebody asked for it. */
@@ -134,6 +135,7 @@ public final class SimCluster implements SimWire.WireSpy {
             KvorumConfig config = defaults.with(settings.config(i).mergeIn(more, true));
             SimNode node = new SimNode(this, SimSettings.id(i), builds.get(i), config, new Random(seed + 100 + i));
             nodes.add(node);
+            byId.put(node.id(), node);
             byAddress.put(SimSettings.address(node.id()), node);
         }
         bounds.watch();
@@ -265,7 +267,13 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     public SimNode node(String id) {
-        return nodeAt(SimSettings.address(id));
+        return byId.get(id);
+    }
+
+    /** From now on the node is reached only at this address. */
+    public void changeAddress(SimNode node, String address) {
+        byAddress.values().remove(node);
+        byAddress.put(address, node);
     }
 
     /** The node at the address, null where there is none. */

@@ -21,6 +21,7 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -461,7 +462,7 @@ class AbsentMemberSchedulesTest {
 
     @Test
     void move_keeps_its_copy_and_goes_on_when_a_member_dies() {
-        MoveScript script = MoveScript.of(4);
+        MoveScript script = MoveScript.withSlowTicks(4).found();
         String key = script.keyWhose(1, replicas -> !replicas.contains("node3"));
         script.hold(".* transfer");
         assertThat(script.set(1, members(1, 2, 3))).isEqualTo("ok");
@@ -469,7 +470,7 @@ class AbsentMemberSchedulesTest {
         long number = script.topology(1).layout().next().number();
         script.kill(3);
         script.release();
-        script.pass(58_000);
+        script.pass(TimeUnit.MINUTES.toMillis(15) - 2_000);
         assertThat(script.status(1).detail()).contains("up to a minute for node3");
         script.drop(".* (replicate|digests|bucket-digests|fetch)");
         script.plant(key, "v", 2, 4);

@@ -1,6 +1,8 @@
 package io.kvorum.sim.moves;
 
 import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Move;
 import io.kvorum.cluster.Topology;
@@ -22,6 +24,7 @@ import java.util.Random;
 final class MoveBlows {
     private static final List<Long> LATENCY_NANOS = List.of(0L, 0L, 0L, 2_000_000L, 2_000_000L, 30_000_000L);
     private static final int LONGEST_MILLIS = 5_000;
+    private static final int REBOOT_MILLIS = 65_000;
     /** By then the members have noticed that one is down. */
     private static final long NOTICED_NANOS = 1_100_000_000L;
 
@@ -30,15 +33,18 @@ final class MoveBlows {
     private final MoveOperator operator;
     private final FaultPlayer player;
     private final Random random;
+    private final boolean hasOnlyOneReboot;
     private final List<Aimed> waiting = new ArrayList<>();
     private final Map<Moment, Integer> passed = new EnumMap<>(Moment.class);
     /** Disks and members that were taken since all members last had their keys and votes. */
     private int losses;
 
+    private int rebooting;
     private boolean isConfirming;
     private boolean over;
 
-    MoveBlows(SimCluster cluster, MoveOperator operator, Random random) {
+    MoveBlows(SimCluster cluster, MoveScenario scenario, MoveOperator operator, Random random) {
+        this.hasOnlyOneReboot = scenario.hasOnlyOneReboot();
         this.cluster = cluster;
         this.moves = cluster.moves();
         this.operator = operator;
@@ -110,7 +116,44 @@ final class MoveBlows {
             case JOIN -> operator.startEmpty(1);
             case JOIN_DURING_OUTAGE -> joinWithout(victim);
             case CONFIRM -> confirm(victim);
+            case REBOOT -> reboot(aimed.fault(), victim);
         }
+    }
+
+    /** Takes a joining node, or else the given one, down for longer than a minute. */
+    private void reboot(Fault.Kind kind, SimNode otherwise) {
+        Move move = moves.newest().layout().next();
+        SimNode victim = move == null || move.joining().isEmpty() || random.nextBoolean()
+                ? otherwise
+                : cluster.node(move.joining().get(0).id());
+        long millis = REBOOT_MILLIS + random.nextInt(REBOOT_MILLIS);
+        long calledOff = cluster.coverage().times("move called off");
+        boolean mustWait = hasOnlyOneReboot && move != null && servesWithoutOne(move);
+        rebooting++;
+        play(kind, victim, millis);
+        cluster.time().after(millis * 1_000_000, () -> {
+            rebooting--;
+            ElectedLayout layout = moves.newest().layout();
+            boolean isRunning = move != null && move.equals(layout.next());
+            countIf(isRunning, "move waited through a reboot");
+            if (mustWait
+                    && (cluster.coverage().times("move called off") > calledOff
+                            || (isRunning && !layout.absent().isEmpty()))) {
+                cluster.broken(new Violation(
+                        Promise.MOVES_END_ONCE, "The move did not wait for the reboot of " + victim.id()));
+            }
+        });
+    }
+
+    /** Whether the layout that the running move leads to serves all requests while any one node is down. */
+    private boolean servesWithoutOne(Move move) {
+        List<QuorumSpec> quorums = moves.quorums();
+        QuorumSpec next = quorums.get(quorums.size() - 1);
+        return Math.min(next.n(), move.members().size()) > Math.max(next.majority(), Math.max(next.w(), next.r()));
+    }
+
+    boolean isRebooting() {
+        return rebooting > 0;
     }
 
     /** Under a confirmed list each voter receives from all others, so none can be spared until they have. */

@@ -12,6 +12,7 @@ import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.version.Expiry;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -207,15 +208,18 @@ class MoveRecordSchedulesTest {
         assertThat(script.client().get(3, KEY, FROM_ALL)).isEqualTo(ABSENT);
     }
 
+    @Tag("long")
     @Test
     void newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back() {
-        MoveScript script = new MoveScript(2).configure(MoveScript.PURGING).found();
+        MoveScript script =
+                MoveScript.withSlowTicks(2).configure(MoveScript.PURGING).found();
         script.plant(KEY, "v", 1, 2);
         script.drop("3>2 transfer");
         script.start(3);
         script.until("the copy from node 1", () -> script.node(3).held(KEY) != null);
         script.kill(3);
         script.drop("");
+        script.pass(TimeUnit.HOURS.toMillis(1));
         assertThat(script.client().delete(1, KEY)).isEqualTo(WRITTEN);
         script.until(
                 "the purge",

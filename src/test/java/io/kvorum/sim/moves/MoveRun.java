@@ -26,6 +26,7 @@ public final class MoveRun {
     private static final long PATIENCE_NANOS = 10 * SECOND;
 
     private static final long HASTE_NANOS = 1_500 * MILLI;
+    private static final long LONGEST_REBOOT_NANOS = 180 * SECOND;
     private static final long IDLE_MILLIS = 10_000;
 
     private final SimCluster cluster;
@@ -43,7 +44,7 @@ public final class MoveRun {
         this.moves = cluster.moves();
         this.deaths = new MoveDeaths(cluster, random);
         this.operator = new MoveOperator(cluster, scenario, deaths, random);
-        this.blows = new MoveBlows(cluster, operator, random);
+        this.blows = new MoveBlows(cluster, scenario, operator, random);
         this.load = new MoveLoad(cluster, scenario, random);
     }
 
@@ -116,6 +117,10 @@ public final class MoveRun {
             operator.giveUp();
         }
         blows.aim(List.of());
+        if (blows.isRebooting()) {
+            load.idle();
+            require(() -> !blows.isRebooting(), LONGEST_REBOOT_NANOS, "A reboot does not end");
+        }
         if (scenario.isCalm() || scenario.settings().keepSeconds() > 0) {
             operator.dropJoinFlags();
         }

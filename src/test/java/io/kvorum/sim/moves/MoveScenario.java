@@ -62,6 +62,8 @@ public record MoveScenario(
             Kind.POWER_LOSS_IN_DISK_WORK,
             Kind.SLOW_DISK);
 
+    private static final List<Blow> SHORT_BLOWS = List.copyOf(EnumSet.complementOf(EnumSet.of(Blow.REBOOT)));
+
     /** What the operator does. */
     public enum Action {
         /** Starts one to three empty nodes at once. */
@@ -94,7 +96,9 @@ public record MoveScenario(
         JOIN,
         /** The newcomer becomes a member at once then. */
         JOIN_DURING_OUTAGE,
-        CONFIRM
+        CONFIRM,
+        /** A node is down for one or two minutes, and the operator waits for it. */
+        REBOOT
     }
 
     /**
@@ -113,7 +117,7 @@ public record MoveScenario(
     public record Step(long pauseMillis, Action action, boolean isHasty, List<Aimed> blows) {}
 
     /** Of three seeds one is calm, and one loses nodes. Every fourth removes tombstones. Every seventh has lasting deaths instead,
-     * and half of those remove tombstones. */
+     * and half of those remove tombstones. Of the others with faults, every fifth has reboots. */
     public static MoveScenario draw(long seed) {
         Random random = new Random(seed * Upgrade.SPREAD);
         if (seed % 7 == 2) {
@@ -139,7 +143,40 @@ public record MoveScenario(
             long pauseMillis = pauseMillis(random, awaitsPurge);
             steps.add(new Step(pauseMillis, action, random.nextInt(3) == 0, blows(random, isCalm, losesNodes)));
         }
-        return new MoveScenario(settings, isCalm, losesNodes, namesZones, random.nextInt(4) == 0, steps);
+        boolean watches = random.nextInt(4) == 0;
+        boolean reboots = !isCalm && seed % 5 == 2;
+        return new MoveScenario(
+                settings, isCalm, losesNodes, namesZones, watches, reboots ? withReboots(random, steps) : steps);
+    }
+
+    /** Adds reboots to one step. In half of the runs, a single reboot replaces all other blows. */
+    private static List<Step> withReboots(Random random, List<Step> steps) {
+        boolean isOnlyBlow = random.nextBoolean();
+        int struck = random.nextInt(steps.size());
+        List<Step> changed = new ArrayList<>();
+        for (Step step : steps) {
+            List<Aimed> blows = new ArrayList<>(isOnlyBlow ? List.of() : step.blows());
+            for (int i = changed.size() != struck ? 0 : isOnlyBlow ? 1 : 1 + random.nextInt(2); i > 0; i--) {
+                long delayNanos = random.nextLong(oneOf(random, List.of(1L, 2_000_000L, 5_000_000L)));
+                blows.add(new Aimed(
+                        Blow.REBOOT,
+                        oneOf(random, List.of(Kind.POWER_LOSS, Kind.RESTART)),
+                        Moment.BEGINNING,
+                        0,
+                        delayNanos));
+            }
+            changed.add(new Step(step.pauseMillis(), step.action(), step.isHasty(), blows));
+        }
+        return changed;
+    }
+
+    /** Whether one reboot is all that disturbs the run. */
+    boolean hasOnlyOneReboot() {
+        return steps.stream()
+                .flatMap(step -> step.blows().stream())
+                .map(Aimed::blow)
+                .toList()
+                .equals(List.of(Blow.REBOOT));
     }
 
     /** A quarter of these clusters are large. They always use zones, and few tokens keep their rings cheap. */
@@ -180,7 +217,7 @@ public record MoveScenario(
             blows.add(aimed(random, Blow.CANCEL));
         }
         for (int i = isCalm ? 0 : random.nextInt(4) + (losesNodes ? 0 : 1); i > 0; i--) {
-            blows.add(aimed(random, random.nextInt(5) < 3 ? Blow.FAULT : oneOf(random, List.of(Blow.values()))));
+            blows.add(aimed(random, random.nextInt(5) < 3 ? Blow.FAULT : oneOf(random, SHORT_BLOWS)));
         }
         if (losesNodes) {
             blows.add(aimed(random, random.nextBoolean() ? Blow.LOST_DISK : Blow.LEAVE));

@@ -56,6 +56,8 @@ public final class MoveScript {
     /** Longer than a node works on an operator's command. */
     private static final long COMMAND_MILLIS = 11_000;
 
+    private static final long SLOW_TICK_MILLIS = 5_000;
+
     private static final int NODES = 7;
 
     private final SimCluster cluster;
@@ -118,6 +120,13 @@ public final class MoveScript {
         return new MoveScript(founders)
                 .configure("{\"cluster\":{\"maxLevel\":" + level + "}}")
                 .found();
+    }
+
+    /** Unstarted founders that ping each other so seldom that an hour passes quickly. */
+    static MoveScript withSlowTicks(int founders) {
+        MoveScript script = new MoveScript(founders);
+        script.cluster.tickEvery(SLOW_TICK_MILLIS);
+        return script;
     }
 
     /** Six founders at rest: 1 and 4 are in the zone z1, 2 and 5 in z2, 3 and 6 in z3. */
@@ -221,6 +230,14 @@ public final class MoveScript {
 
     public void kill(int... numbers) {
         Arrays.stream(numbers).forEach(number -> node(number).losePower());
+    }
+
+    /** Stops the node, and gives it another address for its next start. */
+    void changeAddress(int number) {
+        String address = "new-" + SimSettings.address(node(number).id());
+        kill(number);
+        cluster.changeAddress(node(number), address);
+        configure("{\"http\":{\"advertised\":\"" + address + "\"}}", number);
     }
 
     void restartOnEmptyDisk(int number) {

@@ -97,6 +97,14 @@ final class MoveTraffic {
         script.cluster().time().after(TICK_NANOS, this::tick);
     }
 
+    /** Lets time pass without requests, which is much cheaper. */
+    void pauseFor(long millis) {
+        stopped = true;
+        script.pass(millis);
+        stopped = false;
+        tick();
+    }
+
     /** Joining nodes and those that have left take requests too. */
     private int nextNode() {
         int[] up = IntStream.rangeClosed(1, script.cluster().nodes().size())

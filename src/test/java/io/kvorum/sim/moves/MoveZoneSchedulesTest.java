@@ -17,6 +17,7 @@ import io.kvorum.sim.watch.SimFollower;
 import io.kvorum.sim.watch.WatchedWrites;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,7 +106,7 @@ class MoveZoneSchedulesTest {
     @Tag("long")
     @Test
     void zone_is_lost_during_a_move_and_a_node_joins_meanwhile() {
-        MoveScript script = MoveScript.ofThreeZones();
+        MoveScript script = MoveScript.withSlowTicks(6).nameZones().found();
         MoveTraffic traffic = new MoveTraffic(script);
         script.hold(".* transfer");
         assertThat(script.set(1, quorum(5, null, null))).isEqualTo("ok");
@@ -117,6 +118,7 @@ class MoveZoneSchedulesTest {
         assertThat(script.client().keys(2)).contains("cold0", "cold7");
 
         script.start(7);
+        traffic.pauseFor(TimeUnit.MINUTES.toMillis(14));
         script.until(
                 "the keys",
                 () -> script.topology(7).isMember("node7") && script.node(7).votes());

@@ -1,0 +1,149 @@
+package io.kvorum.sim.moves;
+
+import static io.kvorum.sim.moves.MoveClient.ABSENT;
+import static io.kvorum.sim.moves.MoveClient.FROM_ALL;
+import static io.kvorum.sim.moves.MoveClient.IF_ABSENT;
+import static io.kvorum.sim.moves.MoveClient.LINEARIZABLE;
+import static io.kvorum.sim.moves.MoveClient.TO_ALL;
+import static io.kvorum.sim.moves.MoveClient.WRITTEN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.request.ETags;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.moves.MoveScript.Stage;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.version.Expiry;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Values that expire during a long move from the members 1, 2, 3 to 1, 2, 4. They give up their bytes, and keep their records. */
+@Tag("long")
+class MoveExpirySchedulesTest {
+    /** By then every node has swept a value that had a few seconds left. */
+    private static final long SWEPT_MILLIS = 45_000;
+
+    private static final int ROOM_BYTES = 40_000;
+    private static final String SESSION = "s".repeat(1_000);
+    private static final String COPY = ".* transfer";
+    private static final RequestOptions IF_PRESENT = RequestOptions.NONE.with(RequestFields.IF_MATCH, ETags.ANY);
+
+    private final MoveScript script = new MoveScript(3);
+    private final MoveClient client = script.client();
+
+    private void found(EngineType engine, MemorySettings memory, long quotaBytes) {
+        int diskPercent = engine == EngineType.DISK ? 100 : 0;
+        script.cluster().tune(new Tuning(Tuning.NONE.busy(), 0, memory, diskPercent, Tuning.NONE.scans(), quotaBytes));
+        script.found();
+    }
+
+    /** Begins the move, whose copy waits until the test drops no more calls. */
+    private void beginMove() {
+        script.wish(1, 2, 4);
+        script.drop(COPY);
+        script.reach(Stage.COPYING);
+        script.pass(1_000);
+    }
+
+    private static RequestOptions expiring(RequestOptions options) {
+        return options.with(RequestFields.TTL, Expiry.after(3_000));
+    }
+
+    /** Writes twice as many bytes as there is room for, at a pace that leaves the sweeps time. */
+    private void writeSessionsThroughMove(RequestOptions options) {
+        beginMove();
+        int sessions = 2 * ROOM_BYTES / SESSION.length();
+        for (int i = 0; i < sessions; i++) {
+            assertThat(client.put(1 + i % 4, "session" + i, SESSION, expiring(options)))
+                    .isEqualTo(WRITTEN);
+            script.pass(3_000);
+        }
+        script.pass(SWEPT_MILLIS);
+
+        assertThat(script.topology(1).layout().isMoving()).isTrue();
+        for (int at = 1; at <= 4; at++) {
+            assertThat(script.node(at).process().storage().keyCount()).isZero();
+            assertThat(script.node(at).held("session0")).isNotNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMORY, false", "DISK, false", "MEMORY, true", "DISK, true"})
+    void sessions_and_idempotency_keys_do_not_fill_a_quota(EngineType engine, boolean isReserved) {
+        found(engine, Tuning.AMPLE_MEMORY, ROOM_BYTES);
+
+        writeSessionsThroughMove(isReserved ? IF_ABSENT : TO_ALL);
+    }
+
+    @Test
+    void sessions_do_not_fill_the_memory() {
+        found(EngineType.MEMORY, new MemorySettings(ROOM_BYTES, 12_000, 0, 0, 2_048), 0);
+
+        writeSessionsThroughMove(TO_ALL);
+    }
+
+    @Test
+    void full_quota_names_the_move_and_frees_itself_when_its_values_expire() {
+        script.configure(MoveScript.PURGING);
+        found(EngineType.MEMORY, Tuning.AMPLE_MEMORY, ROOM_BYTES);
+        beginMove();
+
+        assertThat(IntStream.range(0, 50)
+                        .mapToObj(i -> client.put(1, "session" + i, SESSION, expiring(TO_ALL)))
+                        .toList())
+                .last()
+                .asString()
+                .contains("Quota exceeded", "until the layout change ends");
+
+        script.pass(SWEPT_MILLIS);
+        assertThat(client.put(1, "next", SESSION)).isEqualTo(WRITTEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMORY, false", "DISK, false", "MEMORY, true", "DISK, true"})
+    void value_that_a_swept_one_replaced_does_not_return(EngineType engine, boolean isCalledOff) {
+        found(engine, Tuning.AMPLE_MEMORY, 0);
+        beginMove();
+        script.plant("key", "old", 1, 2, 3, 4);
+        script.pass(1);
+        script.drop(COPY + "|.>[34] (replicate|\\S*digests)|3>. \\S*digests");
+        assertThat(client.put(1, "key", "new", expiring(RequestOptions.NONE))).isEqualTo(WRITTEN);
+        script.pass(SWEPT_MILLIS);
+        assertThat(script.holders("key", "new", 1, 2)).isEmpty();
+        assertThat(script.holders("key", "old", 3, 4)).containsExactly(3, 4);
+
+        if (isCalledOff) {
+            assertThat(script.cancel(1)).isEqualTo("ok");
+        }
+        script.drop("");
+        script.awaitMembers(1, 2, isCalledOff ? 3 : 4);
+
+        assertThat(client.get(1, "key", FROM_ALL)).isEqualTo(ABSENT);
+    }
+
+    @ParameterizedTest
+    @EnumSource(EngineType.class)
+    void lock_that_was_renewed_outlasts_the_sweep_of_a_newcomer_that_missed_the_renewal(EngineType engine) {
+        found(engine, Tuning.AMPLE_MEMORY, 0);
+        beginMove();
+        assertThat(client.put(1, "lock", "mine", expiring(IF_ABSENT))).isEqualTo(WRITTEN);
+        script.pass(100);
+        assertThat(script.holders("lock", "mine", 4)).containsExactly(4);
+        script.drop(COPY + "|.>4 (replicate|look|reserve|accept)");
+        assertThat(client.put(1, "lock", "mine", IF_PRESENT)).isEqualTo(WRITTEN);
+        script.pass(SWEPT_MILLIS);
+        assertThat(script.holders("lock", "mine", 1, 2, 4)).containsExactly(1, 2);
+
+        script.drop("");
+        script.awaitMembers(1, 2, 4);
+        script.kill(1, 3);
+
+        assertThat(client.get(4, "lock", LINEARIZABLE)).isEqualTo("mine");
+    }
+}
