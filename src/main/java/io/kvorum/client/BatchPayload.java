@@ -1,6 +1,8 @@
 package io.kvorum.client;
 
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.http.CallState;
+import io.kvorum.client.http.FastAnswers;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.Payload;
 import io.kvorum.client.protocol.Answers;
@@ -29,8 +31,8 @@ import java.util.Set;
  * retried too.
  */
 final class BatchPayload implements Payload<List<BatchOutcome>> {
-    private static final HttpCall<List<JsonObject>> HEAD = head(true);
-    private static final HttpCall<List<JsonObject>> READ_HEAD = head(false);
+    private static final HttpCall<List<byte[]>> HEAD = head(true);
+    private static final HttpCall<List<byte[]>> READ_HEAD = head(false);
     private static final int MILLIS_PER_ITEM = 2;
 
     private final WriteIds ids;
@@ -66,6 +68,18 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         }
     }
 
+    /** @param isRepeatable whether another attempt can determine the outcome of a write that failed */
+    private record Result(BatchOutcome outcome, boolean isRepeatable) {
+        static Result read(BatchRequest request, byte[] line) {
+            DeleteResult usual = request.isDelete() ? FastAnswers.deletedItemOrNull(request.key(), line) : null;
+            if (usual != null) {
+                return new Result(BatchOutcome.of(request.key(), usual), false);
+            }
+            JsonObject json = JsonObjects.readWithScale("The response", line);
+            return new Result(request.outcome(json), Answers.isRepeatable(json));
+        }
+    }
+
     /** Creates the payload. {@code ids} is null if writes get no ids. */
     BatchPayload(List<BatchRequest> requests, WriteIds ids) {
         this.ids = ids;
@@ -86,7 +100,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         return ids != null ? ids : this;
     }
 
-    private static HttpCall<List<JsonObject>> head(boolean write) {
+    private static HttpCall<List<byte[]>> head(boolean write) {
         return HttpCall.ofBatch("application/x-ndjson", null, write, HttpCall.Answer::lines);
     }
 
@@ -191,7 +205,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     }
 
     @Override
-    public HttpCall<List<JsonObject>> head() {
+    public HttpCall<List<byte[]>> head() {
         return write ? HEAD : READ_HEAD;
     }
 
@@ -213,12 +227,8 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         endUnrepeated();
         body = Buffer.buffer();
         for (Item item : pending) {
-            JsonObject json = new JsonObject().mergeIn(item.request.item());
-            item.state
-                    .beginAttempt(windowMillis)
-                    .written(item.request.key())
-                    .forEach((field, value) -> json.put(field.name(), value));
-            body.appendBuffer(json.toBuffer()).appendByte((byte) '\n');
+            body.appendBytes(item.request.json(item.state.beginAttempt(windowMillis)))
+                    .appendByte((byte) '\n');
         }
         return RequestOptions.NONE;
     }
@@ -242,7 +252,12 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     /** Reads the item results. If some items should be retried, throws the failure of one of them. */
     @Override
     public List<BatchOutcome> read(HttpCall.Answer answer) {
-        List<JsonObject> results = Batches.requireAll(head().parser().apply(answer), pending);
+        List<byte[]> lines = Batches.requireAll(head().parser().apply(answer), pending);
+        // A line that is not JSON fails the whole response, so all are read before any item changes.
+        List<Result> results = new ArrayList<>(lines.size());
+        for (int i = 0; i < lines.size(); i++) {
+            results.add(Result.read(pending.get(i).request, lines.get(i)));
+        }
         Set<String> overtaken = new HashSet<>();
         KvClientException reason = null;
         Next next = Next.RESEND;
@@ -266,13 +281,13 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
     }
 
     /** Records an item's result, and returns its next step, or null after a success. */
-    private static Next judge(Item item, JsonObject result) {
-        item.outcome = item.request.outcome(result);
+    private static Next judge(Item item, Result result) {
+        item.outcome = result.outcome();
         if (item.outcome.succeeded()) {
             item.state.succeeded(item.outcome.result(Object.class));
             return null;
         }
-        Next next = item.state.failed(item.outcome.failure(), Answers.isRepeatable(result));
+        Next next = item.state.failed(item.outcome.failure(), result.isRepeatable());
         if (next == Next.UNKNOWN) {
             item.giveUp(item.outcome.failure());
         }

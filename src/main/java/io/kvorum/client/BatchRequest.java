@@ -1,12 +1,15 @@
 package io.kvorum.client;
 
 import io.kvorum.client.protocol.Answers;
+import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.Documents;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Messages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -133,6 +136,20 @@ public final class BatchRequest {
     }
 
     /** Returns why the request cannot be sent, or null if it can. */
+    boolean isDelete() {
+        return request.operation() == Operation.DELETE;
+    }
+
+    /** Serializes one attempt. Deletes come by the million from {@code delete --prefix}, so they take the fast path. */
+    byte[] json(RequestOptions attempt) {
+        if (isDelete()) {
+            return BatchItems.json(request, attempt, item.getLong(RequestFields.TIMEOUT.name()));
+        }
+        JsonObject json = new JsonObject().mergeIn(item);
+        attempt.written(key()).forEach((field, value) -> json.put(field.name(), value));
+        return json.toBuffer().getBytes();
+    }
+
     KvClientException refusal() {
         return refusal;
     }

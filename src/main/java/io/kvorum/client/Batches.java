@@ -3,7 +3,6 @@ package io.kvorum.client;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +61,7 @@ final class Batches {
     }
 
     /** Returns the results after checking that there is one for each item. */
-    static List<JsonObject> requireAll(List<JsonObject> answers, List<?> items) {
+    static <T> List<T> requireAll(List<T> answers, List<?> items) {
         if (answers.size() != items.size()) {
             throw new IllegalArgumentException(
                     "Expected " + items.size() + " results in the batch response, got " + answers.size());

@@ -3,6 +3,7 @@ package io.kvorum.client.http;
 import static io.kvorum.json.fast.FastJson.ascii;
 
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.DeleteResult;
 import io.kvorum.client.GetResult;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KeyPage;
@@ -26,12 +27,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The fast path for reading the usual response to a get, put or list, and the usual watch event. "Usual" means at most
+ * The fast path for reading the usual response to a get, put, list or batched delete, and the usual watch event. "Usual" means at most
  * one value for each key, with the members in the order in which a node writes them. Anything else, valid or not, is
  * left to {@link Answers}.
  */
 public final class FastAnswers extends FastReader {
     private static final byte[] KEY = ascii("{\"key\":");
+    private static final byte[] ITEM_KEY = ascii("{\"status\":200,\"key\":");
+    private static final byte[] DELETED = ascii(",\"deleted\":true");
     private static final byte[] VALUE = ascii(",\"value\":");
     private static final byte[] BASE64 = ascii(",\"valueBase64\":");
     private static final byte[] CONTENT_TYPE = ascii(",\"contentType\":");
@@ -94,6 +97,20 @@ public final class FastAnswers extends FastReader {
                         reader.siblings(),
                         reader.whole(answer))
                 : null;
+    }
+
+    /** Reads the usual result of a batch item that deletes this key; returns null for anything else. */
+    public static DeleteResult deletedItemOrNull(String key, byte[] line) {
+        FastAnswers reader = new FastAnswers(line);
+        try {
+            require(key.equals(reader.member(ITEM_KEY)) && reader.took(DELETED));
+            reader.readVersion();
+        } catch (RuntimeException notFast) {
+            return null;
+        }
+        LazyAnswer whole = new LazyAnswer(() -> JsonObjects.read("The response", line), reader.etag, null);
+        return new DeleteResult(
+                key, reader.clock, reader.timestamp, reader.context, reader.replicas, new JsonObject(whole));
     }
 
     /** Reads the usual page of a list; returns null for anything else. */
@@ -167,16 +184,21 @@ public final class FastAnswers extends FastReader {
                 return false;
             }
             readValue();
-            clock = clock();
-            require(took('}'));
-            timestamp = member(TIMESTAMP);
-            context = member(CONTEXT);
-            etag = took(ETAG) ? string() : null;
-            replicas = replicas();
+            readVersion();
             return true;
         } catch (RuntimeException notFast) {
             return false;
         }
+    }
+
+    /** Reads the members from the clock to the end. */
+    private void readVersion() {
+        clock = clock();
+        require(took('}'));
+        timestamp = member(TIMESTAMP);
+        context = member(CONTEXT);
+        etag = took(ETAG) ? string() : null;
+        replicas = replicas();
     }
 
     /** Reads the value, its content type and its expiry. Each of these members may be missing. */

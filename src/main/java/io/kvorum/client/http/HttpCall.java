@@ -108,6 +108,13 @@ public record HttpCall<T>(
         return named != null ? named : sent;
     }
 
+    /** Returns this batch as one that a node may delay in favour of other writes. */
+    public HttpCall<T> inBackground() {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put("X-Kvorum-Background", "true");
+        return new HttpCall<>(method, path, query, all, body, write, parser);
+    }
+
     /** Returns this read as a long poll. */
     public HttpCall<T> waiting(long millis) {
         Map<String, String> all = new HashMap<>(query);
@@ -191,20 +198,16 @@ public record HttpCall<T>(
             return JsonObjects.read("The response", body.getBytes());
         }
 
-        /**
-         * Parses the body as JSON objects, one per line.
-         *
-         * @throws RuntimeException if a line is anything else
-         */
-        public List<JsonObject> lines() {
-            List<JsonObject> objects = new ArrayList<>();
+        /** Splits the body into its lines. */
+        public List<byte[]> lines() {
+            List<byte[]> all = new ArrayList<>();
             LineItems lines = new LineItems(Integer.MAX_VALUE);
             lines.add(body.getBytes());
             lines.end();
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                objects.add(JsonObjects.readWithScale("The response", line));
+                all.add(line);
             }
-            return objects;
+            return all;
         }
 
         /** Returns the node's problem document, or an empty object for any other body, such as a proxy's page. */

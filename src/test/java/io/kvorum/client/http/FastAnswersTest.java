@@ -91,6 +91,19 @@ class FastAnswersTest {
                 .isNotNull();
     }
 
+    @Test
+    void a_batched_delete_is_read_as_by_the_parser() {
+        Versioned state = holding(null);
+        byte[] deleted = AnswerJson.deleted(
+                new WriteAnswer("k", state, state.maxTimestamp(), EVIDENCE),
+                ContextToken.of(state).encode("k"));
+        byte[] line = ("{\"status\":200," + new String(deleted, UTF_8).strip().substring(1)).getBytes(UTF_8);
+
+        assertThat(FastAnswers.deletedItemOrNull("k", line))
+                .isEqualTo(Answers.delete(answer(line, null).json()));
+        assertThat(FastAnswers.deletedItemOrNull("other", line)).isNull();
+    }
+
     private static Versioned holding(Value value) {
         return Versioned.empty()
                 .write(new Dot("node1@1", 1), HybridTimestamp.ofMillis(1), null, value, ConflictPolicy.LWW);
