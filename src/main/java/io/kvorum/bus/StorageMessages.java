@@ -299,6 +299,9 @@ public sealed interface StorageMessages {
     /** Writes a snapshot without the records that have been removed so far, so that a restart cannot restore them. */
     public record PersistRemovals() implements StorageMessages, AboutNode<Void> {}
 
+    /** Asks whether compaction lags, so that writes may soon be refused. */
+    public record IsLagging() implements StorageMessages, AboutNode<Boolean> {}
+
     /** Requests the store's statistics. */
     public record GetStats() implements StorageMessages, AboutNode<Stats> {}
 

@@ -5,6 +5,8 @@ import static io.kvorum.client.http.HttpCall.ok;
 import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.HttpRequests;
+import io.kvorum.client.http.Payload;
+import io.kvorum.client.http.SinglePayload;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.transport.HttpTransport;
@@ -216,14 +218,40 @@ public final class RawClient {
      * @return the outcome of each item, in the same order
      */
     public Future<List<String>> batch(List<String> items) {
-        return items.stream().anyMatch(item -> item.contains("\n"))
-                ? batch("application/json", "[" + String.join(",", items) + "]", RawClient::elements)
-                : batch(NDJSON, String.join("\n", items), lines -> wholeLines(lines, items));
+        return transport.send(batchCall(items), null);
     }
 
-    private Future<List<String>> batch(String type, String body, Function<Buffer, List<String>> outcomes) {
-        return transport.send(
-                HttpCall.ofBatch(type, Buffer.buffer(body), true, answer -> outcomes.apply(answer.body())), null);
+    /**
+     * Returns the endpoint that {@link #backgroundBatch} tries first for a key, as far as the client knows the cluster by now.
+     * Items whose keys have the same endpoint belong in one batch.
+     */
+    public String endpointFor(String key) {
+        return transport.choice().preferredFor(key).toString();
+    }
+
+    /**
+     * Like {@link #batch}, for loading much data beside applications. The request goes to a replica of the key, which
+     * delays it by up to two seconds while its compaction lags.
+     *
+     * @param key the key of any of the items
+     */
+    public Future<List<String>> backgroundBatch(String key, List<String> items) {
+        Payload<List<String>> call = new SinglePayload<>(batchCall(items).inBackground(), Payload.Policy.ONCE);
+        return transport.sendTo(
+                transport.choice().replicasFirst(key),
+                call,
+                null,
+                transport.options().timeout());
+    }
+
+    private static HttpCall<List<String>> batchCall(List<String> items) {
+        return items.stream().anyMatch(item -> item.contains("\n"))
+                ? batchCall("application/json", "[" + String.join(",", items) + "]", RawClient::elements)
+                : batchCall(NDJSON, String.join("\n", items), lines -> wholeLines(lines, items));
+    }
+
+    private static HttpCall<List<String>> batchCall(String type, String body, Function<Buffer, List<String>> outcomes) {
+        return HttpCall.ofBatch(type, Buffer.buffer(body), true, answer -> outcomes.apply(answer.body()));
     }
 
     /**

@@ -97,6 +97,11 @@ public final class Gateway {
         return bus.ask(new Write(request.ofCaller(abandonment.orAfter(deadlineNanos, clock), waits)), waitMillis);
     }
 
+    /** Completes when a background batch may start; see {@link CompactionWait}. */
+    public Future<Void> awaitCompaction() {
+        return CompactionWait.begin(bus, scheduler);
+    }
+
     private static RequestOptions withIdOf(Caller caller, RequestOptions options) {
         WriteId id = options.get(RequestFields.ID);
         return id != null && caller.isAccount() ? options.with(RequestFields.ID, id.ofAccount(caller.name())) : options;

@@ -56,6 +56,9 @@ public interface Table {
     /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
     boolean isBehind();
 
+    /** Whether compaction is at least halfway to being {@linkplain #isBehind behind}. Asked by the thread that applies. */
+    boolean isLagging();
+
     /** The smallest key behind this one. */
     static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);

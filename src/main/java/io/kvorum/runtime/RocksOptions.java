@@ -128,6 +128,11 @@ final class RocksOptions implements AutoCloseable {
         return level0Files + LEVEL0_BACKLOG_FILES;
     }
 
+    /** Background batches slow down from here on. */
+    int laggingLevel0Files() {
+        return level0Files + LEVEL0_BACKLOG_FILES / 2;
+    }
+
     /**
      * Changes {@link #database}, and returns the same change for an instance that is open.
      *

@@ -370,6 +370,18 @@ final class RocksTable implements Table {
         return behind && !hasStopped();
     }
 
+    @Override
+    public boolean isLagging() {
+        try {
+            return property("num-immutable-mem-table") >= RocksOptions.WRITE_BUFFERS / 2
+                    || property("num-files-at-level0") >= options.laggingLevel0Files()
+                    || property("estimate-pending-compaction-bytes") >= RocksOptions.MAX_COMPACTION_DEBT_BYTES / 2;
+        } catch (IOException e) {
+            // The next batch reports what is wrong.
+            return false;
+        }
+    }
+
     /** An instance that has stopped never catches up. It must be offered a batch, whose failure leads to {@link #reopen}. */
     private boolean hasStopped() {
         try {

@@ -21,6 +21,7 @@ final class Mutants {
                     ClockMutants.ALL,
                     VoterMutants.ALL,
                     WatchMutants.ALL,
+                    RestoreMutants.ALL,
                     MoveMutants.ALL)
             .flatMap(List::stream)
             .toList();

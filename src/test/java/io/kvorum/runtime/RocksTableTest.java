@@ -172,6 +172,7 @@ class RocksTableTest extends TableContract {
 
         assertThat(recordsInFiles()).isEqualTo(DEFERRED_FLUSHES - 1);
         assertThat(store.table().isBehind()).isFalse();
+        assertThat(store.table().isLagging()).isFalse();
         overwriteAndFlush(store, 1);
         awaitCompactionOfRecords();
     }

@@ -186,4 +186,9 @@ public final class SimTable implements Table {
     public boolean isBehind() {
         return isBehind || strikes.test(Fault.BEHIND);
     }
+
+    @Override
+    public boolean isLagging() {
+        return isBehind;
+    }
 }

@@ -9,13 +9,20 @@ import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.KeySpelling;
+import io.kvorum.cli.terminal.Progress;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.ImportRun.Mode;
+import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.transfer.RestoreRun;
+import io.kvorum.cli.transfer.RestoredEntries;
 import io.kvorum.cli.transfer.SetAsideItems;
 import io.kvorum.client.KeyPage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.replication.task.Task;
+import io.kvorum.replication.task.TaskKind;
+import io.kvorum.runtime.SystemClock;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +42,8 @@ import picocli.CommandLine.Parameters;
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
-            "4:the cluster is not empty (use --missing-only or --overwrite), or is being upgraded",
-            "5:the cluster became unavailable and the restore may be incomplete. Run it again"
-                    + " with --missing-only or --overwrite"
+            "4:the cluster is not empty (use --resume, --missing-only or --overwrite), or is being upgraded",
+            "5:the cluster became unavailable and the restore may be incomplete. Run it again with --resume"
         },
         footer = {
             "%nFiles are verified before the restore starts; corrupt or altered files are",
@@ -48,6 +54,7 @@ import picocli.CommandLine.Parameters;
             "never replaces a value, and skips corrupt lines.",
             "%nExamples:",
             "  kvorum restore monday.backup",
+            "  kvorum restore monday.backup --resume",
             "  kvorum restore monday.backup.gz --overwrite",
             "  kvorum restore monday.backup --prefix user: --missing-only --dry-run",
             "  kvorum restore set-aside-1795387444489.ndjson --key user:7",
@@ -68,6 +75,12 @@ public final class RestoreCommand extends ClientCommand {
             description = "Restore only missing keys, using conditional writes. Afterwards, reading or writing those"
                     + " keys requires a majority of replicas, even if the read or write quorum is lower.")
     private boolean missingOnly;
+
+    @Option(
+            names = "--resume",
+            description = "Continue an interrupted restore of this file, skipping the values that the cluster already"
+                    + " has. Without --overwrite or --missing-only, the cluster must hold nothing else.")
+    private boolean resume;
 
     @Option(
             names = "--prefix",
@@ -109,8 +122,15 @@ public final class RestoreCommand extends ClientCommand {
         if ("".equals(prefix)) {
             throw usage("--prefix is empty (is a shell variable unset?). Omit it to restore all keys");
         }
+        if (resume && dryRun) {
+            throw usage("--resume cannot be combined with --dry-run. Use --missing-only --dry-run to count the keys"
+                    + " that are left");
+        }
         List<String> chosen = chosenKeys();
         askOften(cluster -> FileFailures.named("Restoring", Input.name(file), () -> {
+            if (resume) {
+                requireResumable();
+            }
             String source = BackupDirectory.resolve(file, console());
             try (Input raw = Input.open(source, console())) {
                 BufferedInputStream text = SetAsideItems.text(raw.stream());
@@ -121,10 +141,29 @@ public final class RestoreCommand extends ClientCommand {
                     throw usage("--key and --as-siblings require a set-aside file. For a backup, use --prefix");
                 } else {
                     verify(source);
-                    restore(cluster, input);
+                    restore(cluster, input, source);
                 }
             }
         }));
+    }
+
+    private void requireResumable() {
+        if (!Input.isStandardInput(file) && (file.isEmpty() || !Files.exists(TypedPath.of(file)))) {
+            // Opening it says what is wrong.
+            return;
+        }
+        if (!isFile(file)) {
+            throw usage(
+                    !Input.isStandardInput(file) && Files.isDirectory(TypedPath.of(file))
+                            ? "--resume needs the name of the backup, because a newer one may have been added to the"
+                                    + " directory meanwhile. \"kvorum backups list\" shows the names"
+                            : "--resume reads the backup more than once, so it needs a file. To repeat a restore from"
+                                    + " a pipe, use --overwrite");
+        }
+    }
+
+    private static boolean isFile(String source) {
+        return !Input.isStandardInput(source) && Files.isRegularFile(TypedPath.of(source));
     }
 
     private List<String> chosenKeys() {
@@ -146,13 +185,17 @@ public final class RestoreCommand extends ClientCommand {
             throw usage("--overwrite cannot be used with a set-aside file, because its values are outdated. To restore"
                     + " a key that exists, delete it first");
         }
+        if (resume) {
+            throw usage(
+                    "--resume cannot be used with a set-aside file. It is safe to restore the file again without it");
+        }
         new SetAsideRestore(console(), Objects.requireNonNullElse(prefix, ""), chosen)
                 .run(cluster, input, dryRun, asSiblings);
     }
 
     /** A pipe can be read only once, so its lines are checked as they are written. */
     private void verify(String source) throws IOException {
-        if (Input.isStandardInput(source) || !Files.isRegularFile(TypedPath.of(source))) {
+        if (!isFile(source)) {
             return;
         }
         try (Input input = Input.open(source, console())) {
@@ -165,15 +208,16 @@ public final class RestoreCommand extends ClientCommand {
         }
     }
 
-    private void restore(ClusterCalls cluster, Input input) throws IOException {
+    private void restore(ClusterCalls cluster, Input input, String source) throws IOException {
         String wanted = Objects.requireNonNullElse(prefix, "");
         BackupReader backup = new BackupReader(input.stream(), wanted);
         String scope = narrower(wanted, backup.prefix());
-        if (!overwrite && !missingOnly) {
+        if (!overwrite && !missingOnly && !resume) {
             requireEmpty(cluster.firstKey(scope), scope);
         }
-        Mode mode = dryRun ? Mode.DRY_RUN : missingOnly ? Mode.MISSING_ONLY : Mode.OVERWRITE;
-        ImportRun run = Writing.write(cluster, console(), input, backup, mode, howToResume());
+        ImportRun run = dryRun
+                ? Writing.write(cluster, console(), input, backup, Mode.DRY_RUN, "Nothing was written")
+                : write(cluster, input, backup, source, scope);
         if (prefix != null && run.foundNothing()) {
             console().tell("warning: the backup has no keys" + Writing.under(prefix));
         }
@@ -182,6 +226,45 @@ public final class RestoreCommand extends ClientCommand {
         // A pipe tells it only at its end.
         if (backup.isIncomplete() && !partial) {
             throw CliException.incomplete("The backup is partial");
+        }
+    }
+
+    private ImportRun write(ClusterCalls cluster, Input input, BackupReader backup, String source, String scope)
+            throws IOException {
+        try (Progress progress = new Progress(console(), keys -> input.part(), howToResume(source))) {
+            RestoreRun restore = new RestoreRun(cluster, cluster::destination, progress);
+            Task task = cluster.begin(TaskKind.RESTORE);
+            RestoredEntries restored = resume
+                    ? compare(cluster, restore, source, scope, cluster.pace(task, () -> Double.NaN))
+                    : new RestoredEntries();
+            Mode mode = missingOnly ? Mode.MISSING_ONLY : Mode.OVERWRITE;
+            ImportRun run = restore.write(backup, restored, mode, new SystemClock(), cluster.pace(task, input::part));
+            Writing.finish(run, mode, backup, progress);
+            return run;
+        }
+    }
+
+    private RestoredEntries compare(ClusterCalls cluster, RestoreRun restore, String source, String scope, Pace pace)
+            throws IOException {
+        boolean acceptsOtherData = overwrite || missingOnly;
+        if (!acceptsOtherData) {
+            cluster.whenPartial(() -> {
+                throw cannotCheck("holds only keys of this backup");
+            });
+        }
+        try (Input input = Input.open(source, console())) {
+            RestoredEntries restored = restore.compare(new BackupReader(input.stream(), scope), scope, pace, key -> {
+                if (!acceptsOtherData) {
+                    throw notEmpty(
+                            "The cluster has a value that is not in this backup, at the key " + KeySpelling.of(key),
+                            "");
+                }
+            });
+            if (restored.count() > 0) {
+                console()
+                        .tell("resuming: the cluster already has " + Writing.keys(restored.count()) + " of the backup");
+            }
+            return restored;
         }
     }
 
@@ -195,28 +278,38 @@ public final class RestoreCommand extends ClientCommand {
 
     private static void requireEmpty(KeyPage first, String scope) {
         if (!first.entries().isEmpty()) {
-            throw new CliException(
-                    Exit.CONFLICT,
-                    "not_empty",
-                    "The cluster already has keys" + Writing.under(scope)
-                            + ", so nothing was written. Use --missing-only to keep the existing values, or --overwrite"
-                            + " to replace them");
+            throw notEmpty(
+                    "The cluster already has keys" + Writing.under(scope),
+                    ". To continue an interrupted restore, use --resume");
         }
         if (first.partial()) {
-            throw new CliException(
-                    Exit.ERROR,
-                    FailureCode.FORBIDDEN.code(),
-                    "Cannot check that the cluster is empty, because this account can read only some keys."
-                            + " Nothing was written. Use an account with access to all keys, or a narrower --prefix."
-                            + " To skip the check, add --overwrite");
+            throw cannotCheck("is empty");
         }
     }
 
-    private String howToResume() {
-        if (dryRun) {
-            return "Nothing was written";
+    private static CliException notEmpty(String finding, String moreAdvice) {
+        return new CliException(
+                Exit.CONFLICT,
+                "not_empty",
+                finding + ", so nothing was written. Use --missing-only to keep the existing values, or --overwrite"
+                        + " to replace them" + moreAdvice);
+    }
+
+    private static CliException cannotCheck(String state) {
+        return new CliException(
+                Exit.ERROR,
+                FailureCode.FORBIDDEN.code(),
+                "Cannot check that the cluster " + state + ", because this account can read only some keys."
+                        + " Nothing was written. Use an account with access to all keys, or a narrower --prefix."
+                        + " To skip the check, add --overwrite");
+    }
+
+    private String howToResume(String source) {
+        String again = "The remaining keys were not restored. To finish, run the command again";
+        if (isFile(source)) {
+            return again + (source.equals(file) ? "" : " for " + source) + (resume ? "" : " with --resume");
         }
-        return "The remaining keys were not restored. To finish, run the command again"
+        return again
                 + (missingOnly
                         ? "; it will start over and skip keys that already exist"
                         : " with --overwrite; it will start over from the first key");

@@ -70,16 +70,21 @@ public final class Writing {
                     : ImportRun.Lookups.IGNORED;
             ImportRun run = new ImportRun(cluster, progress, new SystemClock(), mode, lookups);
             run.run(items);
-            progress.done();
-            items.warnings().forEach(progress::warn);
-            if (run.refused() > 0) {
-                throw new CliException(
-                        Exit.ERROR,
-                        "not_taken",
-                        (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + outcome(run, ""))
-                                + ". See the errors above for the " + keys(run.refused()) + " that failed");
-            }
+            finish(run, mode, items, progress);
             return run;
+        }
+    }
+
+    /** Ends a run that has read its whole file, and fails if some keys were not taken. */
+    static void finish(ImportRun run, Mode mode, Items items, Progress progress) {
+        progress.done();
+        items.warnings().forEach(progress::warn);
+        if (run.refused() > 0) {
+            throw new CliException(
+                    Exit.ERROR,
+                    "not_taken",
+                    (mode == Mode.DRY_RUN ? "Nothing was written" : "Wrote " + outcome(run, ""))
+                            + ". See the errors above for the " + keys(run.refused()) + " that failed");
         }
     }
 }

@@ -2,15 +2,14 @@ package io.kvorum.cli.command;
 
 import io.kvorum.cli.transfer.Cluster;
 import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Pace;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
-import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
 import io.kvorum.client.RejectedException;
-import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.task.Tasks;
@@ -18,8 +17,8 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The cluster of one command that moves many keys. Its connections end with the session. */
 public final class ClusterCalls implements Cluster {
@@ -27,17 +26,21 @@ public final class ClusterCalls implements Cluster {
 
     private final Session session;
     private final RawClient raw;
+    /** Also uses the members that the command was not given. */
+    private final RawClient members;
+
+    private final BatchSender batches;
     private final KvClient client;
     private final Tasks tasks;
     private QuorumLevel readQuorum;
     private boolean acceptsTooFewReplicas;
     private Runnable whenPartial = () -> {};
-    /** A longer batch is halved before it is sent. */
-    private volatile long fittingChars = Long.MAX_VALUE;
 
     public ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
         this.raw = RawClient.http(session.vertx(), options);
+        this.members = RawClient.http(session.vertx(), options.discover(true));
+        this.batches = new BatchSender(members);
         this.client = KvClient.http(session.vertx(), options);
         this.tasks = new CommandTasks(session, options);
     }
@@ -48,6 +51,11 @@ public final class ClusterCalls implements Cluster {
      */
     public Task begin(TaskKind kind) {
         return tasks.begin(kind);
+    }
+
+    /** Reports each step to the task, and waits for its rate limit. */
+    public Pace pace(Task task, DoubleSupplier share) {
+        return bytes -> session.await(task.advanced(share.getAsDouble(), bytes));
     }
 
     /** So many replicas of each key must answer for a page; null leaves it to the node. */
@@ -80,37 +88,8 @@ public final class ClusterCalls implements Cluster {
 
     @Override
     public Supplier<List<String>> batch(List<String> puts) {
-        Future<List<String>> outcomes = inFittingParts(puts);
+        Future<List<String>> outcomes = batches.send(puts);
         return () -> session.await(outcomes);
-    }
-
-    /** Halves what is too large for a node or a proxy. A single write that is too large fails alone. */
-    private Future<List<String>> inFittingParts(List<String> puts) {
-        long chars = puts.stream().mapToLong(String::length).sum();
-        if (puts.size() > 1 && chars > fittingChars) {
-            return inHalves(puts);
-        }
-        return raw.batch(puts).recover(failure -> {
-            if (!(failure instanceof KvClientException refusal)
-                    || !refusal.codeText().equals(FailureCode.TOO_LARGE.code())) {
-                return Future.failedFuture(failure);
-            }
-            // The next batch is about as long as this one, and would be sent in vain too.
-            fittingChars = Math.min(fittingChars, chars * 3 / 4);
-            return puts.size() > 1 ? inHalves(puts) : Future.succeededFuture(List.of(outcome(refusal)));
-        });
-    }
-
-    private Future<List<String>> inHalves(List<String> puts) {
-        int half = puts.size() / 2;
-        return inFittingParts(puts.subList(0, half)).compose(first -> inFittingParts(puts.subList(half, puts.size()))
-                .map(second -> Stream.concat(first.stream(), second.stream()).toList()));
-    }
-
-    /** As a node answers one item of a batch. */
-    private static String outcome(KvClientException refusal) {
-        return JsonObject.of("status", refusal.status(), "code", refusal.codeText(), "detail", refusal.detail())
-                .encode();
     }
 
     @Override
@@ -129,8 +108,17 @@ public final class ClusterCalls implements Cluster {
 
     /** Which cluster answers. An older node does not say, and a proxy may hide the route; neither must cost a backup. */
     public Origin origin() {
+        return origin(raw);
+    }
+
+    /** Like {@link #origin}, but asks the nodes that take the batches. */
+    public Origin destination() {
+        return origin(members);
+    }
+
+    private Origin origin(RawClient nodes) {
         try {
-            JsonObject ranges = session.await(raw.ranges());
+            JsonObject ranges = session.await(nodes.ranges());
             return Origin.of(ranges.getString("cluster"), ranges.getString("clusterId"));
         } catch (RejectedException e) {
             return Origin.UNKNOWN;

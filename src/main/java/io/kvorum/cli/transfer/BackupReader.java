@@ -108,11 +108,9 @@ public final class BackupReader implements Items {
     @Override
     public Item next() throws IOException {
         for (byte[] line = nextLine(); line != null; line = nextLine()) {
-            String json = new String(line, StandardCharsets.UTF_8);
-            if (wanted.isEmpty()
-                    || Objects.requireNonNullElse(RawJson.textOfMember(json, "key"), "")
-                            .startsWith(wanted)) {
-                return EntryForm.read(lines.number(), json);
+            Item item = EntryForm.read(lines.number(), line);
+            if (Objects.requireNonNullElse(item.key(), "").startsWith(wanted)) {
+                return item;
             }
         }
         return null;

@@ -18,7 +18,7 @@ public interface Cluster {
     Supplier<String> page(String prefix, String after);
 
     /**
-     * Several reads or writes.
+     * Several reads or writes. Those of one key run in order, and others may run at the same time on different nodes.
      *
      * @param puts each an object as {@code POST /kv} takes it
      * @return the outcome of each, in the same order

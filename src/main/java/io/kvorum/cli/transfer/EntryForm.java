@@ -4,11 +4,14 @@ import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.ExpiryText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -57,6 +60,29 @@ final class EntryForm {
 
     private static String flat(String json) {
         return json.replace('\n', ' ').replace('\r', ' ');
+    }
+
+    /** @param json valid UTF-8 */
+    static Item read(long line, byte[] json) {
+        Item usual = FastEntry.readOrNull(line, json);
+        return usual != null ? usual : read(line, new String(json, StandardCharsets.UTF_8));
+    }
+
+    /** When the newest value of a listed key was written, as text that sorts by time. */
+    static String newestTimestamp(String entry) throws IOException {
+        String only = RawJson.textOfMember(entry, "timestamp");
+        if (only != null) {
+            return only;
+        }
+        try {
+            return RawJson.elements(RawJson.members(entry).getOrDefault(SIBLINGS, "[]")).stream()
+                    .map(sibling -> RawJson.textOfMember(sibling, "timestamp"))
+                    .filter(Objects::nonNull)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow(() -> new NotReadable("missing field \"timestamp\""));
+        } catch (NotReadable e) {
+            throw new IOException("the node returned a malformed list of keys. Cause: " + e.getMessage(), e);
+        }
     }
 
     static Item read(long line, String json) {

@@ -14,9 +14,13 @@ public final class ExportRun {
     private final Patience patience;
 
     public ExportRun(Cluster cluster, Report report) {
+        this(cluster, report, new Patience(cluster, report));
+    }
+
+    ExportRun(Cluster cluster, Report report, Patience patience) {
         this.cluster = cluster;
         this.report = report;
-        this.patience = new Patience(cluster, report);
+        this.patience = patience;
     }
 
     /**

@@ -10,21 +10,20 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Writes keys into a cluster, batch by batch: the next one is read while one is under way. Batches follow each other and none holds
- * a key twice, so that the last value of a file stays, also when a write is repeated.
+ * Writes keys into a cluster in rounds: the next batch is read while one is under way, which the {@link Cluster} spreads over the
+ * nodes. Rounds follow each other and none holds a key twice, so that the last value of a file stays, also when a write is repeated.
  *
  * <p>A value that has ended is skipped. Written, it would act as a delete of what the key holds today.
  */
 public final class ImportRun {
-    private static final int MAX_PUTS = 500;
-    private static final int MAX_CHARS = 1 << 20;
-
     private final Cluster cluster;
     private final Report report;
     private final Clock clock;
     private final Mode mode;
     private final Lookups lookups;
     private final Patience patience;
+    private final Pace pace;
+    private final WriteWindow window = new WriteWindow();
     private Item readAhead;
     /** Why nothing more can be read; what came before is written first. */
     private IOException broken;
@@ -62,12 +61,26 @@ public final class ImportRun {
     }
 
     public ImportRun(Cluster cluster, Report report, Clock clock, Mode mode, Lookups lookups) {
+        this(cluster, report, clock, mode, lookups, new Patience(cluster, report), Pace.UNLIMITED);
+    }
+
+    ImportRun(Cluster cluster, Report report, Clock clock, Mode mode, Lookups lookups, Patience patience, Pace pace) {
         this.lookups = lookups;
         this.cluster = cluster;
         this.report = report;
         this.clock = clock;
         this.mode = mode;
-        this.patience = new Patience(cluster, report);
+        this.patience = patience;
+        this.pace = pace;
+    }
+
+    /** Counts keys that the cluster holds exactly as this run would write them. */
+    void countSkipped(long count) {
+        if (mode == Mode.MISSING_ONLY) {
+            existing += count;
+        } else {
+            keys += count;
+        }
     }
 
     /** Keys that were written by now. */
@@ -104,8 +117,13 @@ public final class ImportRun {
     public void run(Items items) throws IOException {
         List<Item.Entry> batch = read(items);
         while (!batch.isEmpty()) {
-            batch = mode == Mode.AS_SIBLINGS ? addSiblings(batch, items) : write(batch, items);
+            long beganNanos = clock.nanoTime();
+            long rests = patience.rests();
+            List<Item.Entry> next = mode == Mode.AS_SIBLINGS ? addSiblings(batch, items) : write(batch, items);
+            window.adapt(clock.nanoTime() - beganNanos, patience.rests() > rests);
             report.moved(keys);
+            pace.advanced(puts(batch).stream().mapToLong(String::length).sum());
+            batch = next;
         }
         if (broken != null) {
             throw broken;
@@ -215,9 +233,8 @@ public final class ImportRun {
     private List<Item.Entry> read(Items items) {
         List<Item.Entry> batch = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        int puts = 0;
-        long chars = 0;
-        while (puts < MAX_PUTS && chars < MAX_CHARS) {
+        long weight = 0;
+        while (weight < window.size()) {
             Item item = next(items);
             if (item == null) {
                 break;
@@ -235,8 +252,7 @@ public final class ImportRun {
                     break;
                 }
                 batch.add(entry);
-                puts += entry.puts().size();
-                chars += entry.puts().stream().mapToLong(String::length).sum();
+                weight += entry.weight();
             }
         }
         return batch;
@@ -244,9 +260,8 @@ public final class ImportRun {
 
     private Item.Entry withoutExpired(Item.Entry entry) {
         long now = clock.wallMillis();
-        List<String> puts = entry.puts().stream()
-                .filter(put -> !EntryForm.hasExpired(put, now))
-                .toList();
+        List<String> puts = new ArrayList<>(entry.puts());
+        puts.removeIf(put -> EntryForm.hasExpired(put, now));
         return new Item.Entry(entry.line(), entry.key(), puts);
     }
 
@@ -284,10 +299,6 @@ public final class ImportRun {
         while (true) {
             List<String> asked = left.stream().map(puts::get).toList();
             List<String> answers = patience.ask(() -> cluster.batch(asked), outcomes);
-            if (answers.size() != asked.size()) {
-                throw new StoppedException(
-                        "error", "The node returned " + answers.size() + " results for " + asked.size() + " requests");
-            }
             List<Integer> failed = new ArrayList<>();
             for (int i = 0; i < answers.size(); i++) {
                 ItemOutcome outcome = ItemOutcome.read(answers.get(i));

@@ -7,14 +7,29 @@ public sealed interface Item {
     /** Its line, counted from 1; the first of several. */
     long line();
 
+    /** Null if it has none that can be read. */
+    String key();
+
     /**
      * A key with its value.
      *
      * @param puts what writes it, each an object as {@code POST /kv} takes it: one, or one for each sibling
      */
     record Entry(long line, String key, List<String> puts) implements Item {
+        /** However small a write is, it costs a node about as much as this many characters. */
+        private static final int MIN_WEIGHT = 1024;
+
         public Entry {
             puts = List.copyOf(puts);
+        }
+
+        /** The work of writing it, in characters. */
+        long weight() {
+            long weight = 0;
+            for (String put : puts) {
+                weight += Math.max(MIN_WEIGHT, put.length());
+            }
+            return weight;
         }
     }
 

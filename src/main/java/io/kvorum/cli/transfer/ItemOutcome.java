@@ -10,13 +10,18 @@ import java.util.regex.Pattern;
  *
  * @param code of a failure, empty for none
  * @param siblings whether other values stand beside the one that was written
- * @param context covers all that stand there, as JSON; null when nothing was written
+ * @param context covers all that stand there, as JSON; may be null unless there are siblings
  */
 record ItemOutcome(String code, String detail, boolean siblings, String context) {
     /** In the write as it was sent, which is no place in the file. */
     private static final Pattern PLACE = Pattern.compile(" \\(line 1, column [0-9]+\\)");
 
+    private static final ItemOutcome ONLY_VALUE = new ItemOutcome("", "", false, null);
+
     static ItemOutcome read(String json) {
+        if (json.startsWith("{\"status\":200,") && !json.contains("\"siblings\"")) {
+            return ONLY_VALUE;
+        }
         try {
             Map<String, String> members = RawJson.members(json);
             String code = RawJson.text(members.get("code"));
@@ -49,8 +54,9 @@ record ItemOutcome(String code, String detail, boolean siblings, String context)
 
     /** Whether the same write may succeed later. To write a value twice does no harm. */
     boolean passing() {
-        return FailureCode.fromCode(code)
-                .map(known -> known.retryable() || known == FailureCode.OUTCOME_UNKNOWN)
-                .orElse(false);
+        return !succeeded()
+                && FailureCode.fromCode(code)
+                        .map(known -> known.retryable() || known == FailureCode.OUTCOME_UNKNOWN)
+                        .orElse(false);
     }
 }

@@ -18,4 +18,7 @@ public interface Items extends Closeable {
     default List<String> warnings() {
         return List.of();
     }
+
+    @Override
+    default void close() throws IOException {}
 }

@@ -30,7 +30,7 @@ final class LineItems implements Items {
                 return refused(line, TextSource.NOT_UTF_8);
             }
             if (!text.isBlank()) {
-                return EntryForm.read(lines.number(), text);
+                return EntryForm.read(lines.number(), line);
             }
         }
     }

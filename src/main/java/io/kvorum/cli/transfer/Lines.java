@@ -1,9 +1,11 @@
 package io.kvorum.cli.transfer;
 
+import io.kvorum.json.fast.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 
 /** The lines of a stream as bytes, each in bounded memory. */
 final class Lines implements Closeable {
@@ -29,26 +31,30 @@ final class Lines implements Closeable {
 
     /** The next line without its end; null after the last. One that is too long comes cut short. */
     byte[] next() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
         whole = false;
-        boolean any = false;
-        while (!whole && fill()) {
-            any = true;
-            int from = at;
-            while (at < end && buffer[at] != '\n') {
-                at++;
-            }
-            line.write(buffer, from, Math.min(at - from, max + 1 - line.size()));
-            if (at < end) {
-                at++;
-                whole = true;
-            }
-        }
-        if (!any) {
+        if (!fill()) {
             return null;
         }
         number++;
+        byte[] first = nextPiece(max + 1);
+        if (whole) {
+            return first;
+        }
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        line.writeBytes(first);
+        while (!whole && fill()) {
+            line.writeBytes(nextPiece(max + 1 - line.size()));
+        }
         return line.toByteArray();
+    }
+
+    /** Takes what the buffer has of the line, and returns at most so many bytes of it. */
+    private byte[] nextPiece(int room) {
+        int from = at;
+        int to = ByteScan.indexOf(buffer, from, end, (byte) '\n');
+        whole = to < end;
+        at = whole ? to + 1 : to;
+        return Arrays.copyOfRange(buffer, from, from + Math.min(to - from, room));
     }
 
     private boolean fill() throws IOException {

@@ -2,6 +2,7 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
@@ -11,20 +12,41 @@ import java.util.function.Supplier;
 final class Patience {
     private static final long FIRST_REST_MILLIS = 100;
     private static final long LONGEST_REST_MILLIS = 5_000;
-    /** About a minute of rests, beside what the questions take. */
-    private static final int MAX_FAILURES = 17;
+
+    /** A node with much data needs minutes to recover, after its machine has taken some to boot. */
+    private static final Duration RESTARTS = Duration.ofMinutes(15);
 
     /** Some two seconds: less is nothing to tell of. */
     private static final int SILENT_FAILURES = 4;
 
     private final Cluster cluster;
     private final Report report;
+    /** The limit on the rests without progress, beside what the questions take. */
+    private final long maxMillis;
+
     private boolean answered;
     private int failures;
+    private long restedMillis;
+    private long rests;
 
     Patience(Cluster cluster, Report report) {
+        this(cluster, report, Duration.ofMinutes(1));
+    }
+
+    private Patience(Cluster cluster, Report report, Duration limit) {
         this.cluster = cluster;
         this.report = report;
+        this.maxMillis = limit.toMillis();
+    }
+
+    /** For a run that is too long to be given up lightly. */
+    static Patience forRestarts(Cluster cluster, Report report) {
+        return new Patience(cluster, report, RESTARTS);
+    }
+
+    /** How often it has rested in all. */
+    long rests() {
+        return rests;
     }
 
     /** Asks until there is an answer. What is asked must do no harm when it is asked twice. */
@@ -49,6 +71,7 @@ final class Patience {
     /** Something went on. */
     void moved() {
         failures = 0;
+        restedMillis = 0;
     }
 
     /**
@@ -58,13 +81,16 @@ final class Patience {
      * @return false when there were too many
      */
     boolean rested(String reason) {
-        if (failures == MAX_FAILURES) {
+        if (restedMillis >= maxMillis) {
             return false;
         }
         if (failures == SILENT_FAILURES) {
             report.waiting(reason);
         }
-        cluster.rest(Math.min(FIRST_REST_MILLIS << failures, LONGEST_REST_MILLIS));
+        long millis = Math.min(FIRST_REST_MILLIS + restedMillis, LONGEST_REST_MILLIS);
+        cluster.rest(millis);
+        restedMillis += millis;
+        rests++;
         failures++;
         return true;
     }

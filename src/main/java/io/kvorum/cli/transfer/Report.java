@@ -2,6 +2,17 @@ package io.kvorum.cli.transfer;
 
 /** What a person hears while keys move. */
 public interface Report {
+    Report IGNORED = new Report() {
+        @Override
+        public void refused(long line, String reason) {}
+
+        @Override
+        public void waiting(String reason) {}
+
+        @Override
+        public void moved(long keys) {}
+    };
+
     /**
      * A part of a file was not taken.
      *

@@ -3,6 +3,6 @@
  * goes through {@link io.kvorum.cli.transfer.Cluster}, and what a person is told through {@link
  * io.kvorum.cli.transfer.Report}, so that a test needs neither.
  *
- * <p>Nothing here holds more of a file than a batch of keys.
+ * <p>Nothing here holds more of a file than a few batches of keys.
  */
 package io.kvorum.cli.transfer;

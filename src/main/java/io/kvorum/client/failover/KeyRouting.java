@@ -52,6 +52,13 @@ public final class KeyRouting {
         return replicasFirst(position, position);
     }
 
+    /** Returns the first of {@link #preferredBy}, without sorting the others. */
+    public Endpoint firstPreferredBy(String key) {
+        long position = KeyHash.hash(key);
+        return Collections.min(ranks(ranges -> ranges.all().contains(position), position))
+                .endpoint();
+    }
+
     /**
      * Like {@link #preferredBy}, but starts with the key's first replica. Paxos rounds queue at that node, where they
      * may need only one round trip.
@@ -88,16 +95,21 @@ public final class KeyRouting {
 
     /** Ranks the endpoints whose ranges suit the call first, in an order that {@code draw} determines. */
     private List<Endpoint> ranked(Predicate<NodeRanges> suits, long draw) {
+        List<Rank> ranks = ranks(suits, draw);
+        Collections.sort(ranks);
+        List<Endpoint> order = new ArrayList<>(ranks.size());
+        ranks.forEach(rank -> order.add(rank.endpoint()));
+        return order;
+    }
+
+    private List<Rank> ranks(Predicate<NodeRanges> suits, long draw) {
         List<Rank> ranks = new ArrayList<>(targets.size());
         for (Target target : targets) {
             NodeRanges ranges = held.get(target.endpoint());
             boolean comesLast = target.isFallback() || (ranges != null && !suits.test(ranges));
             ranks.add(new Rank(target.endpoint(), comesLast, mix(target.seed() << 32 | draw)));
         }
-        Collections.sort(ranks);
-        List<Endpoint> order = new ArrayList<>(ranks.size());
-        ranks.forEach(rank -> order.add(rank.endpoint()));
-        return order;
+        return ranks;
     }
 
     /** The finalizer of SplitMix64: each input bit changes half of the output bits. */

@@ -67,6 +67,16 @@ public final class EndpointChoice {
         return spreads ? limited(endpoints.nearestFirst(discovery.routing().preferredBy(key))) : inOrder();
     }
 
+    /** For a batch whose keys all have the same {@linkplain #preferredFor preferred endpoint} as this one. */
+    public List<Endpoint> replicasFirst(String key) {
+        return limited(endpoints.inOrder(discovery.routing().preferredBy(key)));
+    }
+
+    /** The first of {@link #replicasFirst} while all endpoints are healthy. */
+    public Endpoint preferredFor(String key) {
+        return discovery.routing().firstPreferredBy(key);
+    }
+
     /** For a read or write of one key. */
     List<Endpoint> byKey(KvRequest request) {
         if (!routesKeys) {

@@ -61,6 +61,9 @@ final class BatchAnswer implements Batch.Transport {
     /** The pending request for the next piece of the response; null if there is none. */
     private Promise<byte[]> waiting;
 
+    /** No item starts before this has completed. */
+    private Future<Void> released = Future.succeededFuture();
+
     private boolean begun;
     private boolean closed;
 
@@ -81,6 +84,11 @@ final class BatchAnswer implements Batch.Transport {
         scheduler = loop;
     }
 
+    /** Delays the first item. Call it before {@link #run}. */
+    void holdUntil(Future<Void> release) {
+        released = release;
+    }
+
     @Override
     public boolean keepsOrder() {
         return scheduler == null;
@@ -89,7 +97,11 @@ final class BatchAnswer implements Batch.Transport {
     /** Starts the batch. Fails if the source fails before its first item. */
     Future<Answer> run(BatchSource items) {
         source = items;
-        advance();
+        if (released.isComplete()) {
+            advance();
+        } else {
+            released.onComplete(now -> advance());
+        }
         return answer.future();
     }
 
@@ -117,7 +129,7 @@ final class BatchAnswer implements Batch.Transport {
 
     @Override
     public boolean hasRoom() {
-        return ready.size() < MAX_BYTES;
+        return released.isComplete() && ready.size() < MAX_BYTES;
     }
 
     /** Appends a result. Each result gets its own line, even in an array, because a person may read the response. */

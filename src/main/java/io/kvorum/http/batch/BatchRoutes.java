@@ -45,6 +45,9 @@ public final class BatchRoutes {
      */
     private static final String ORDER = "X-Kvorum-Order";
 
+    /** A header that lets the node delay the batch in favour of other writes. Restores and imports send it. */
+    private static final String BACKGROUND = "X-Kvorum-Background";
+
     /** The number of bytes of a JSON array that are validated in one turn of the event loop. */
     private static final int CHECKED_BYTES = 256 * 1024;
 
@@ -125,6 +128,9 @@ public final class BatchRoutes {
         if ("any".equals(exchange.header(ORDER)) && exchange.streamsAnswers()) {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
+        }
+        if ("true".equals(exchange.header(BACKGROUND))) {
+            answer.holdUntil(gateway.awaitCompaction());
         }
         exchange.whenGone(answer::stop);
         return answer;

@@ -227,6 +227,9 @@ public final class StorageService {
                 .on(StorageMessages.InheritPurgeHorizon.class, inherit -> old.inherit(inherit.horizon()))
                 .on(StorageMessages.SetAside.class, aside -> future(done -> metadata.setAside(aside.records(), done)))
                 .on(StorageMessages.PersistRemovals.class, persist -> persistRemovals())
+                .on(
+                        StorageMessages.IsLagging.class,
+                        ask -> Future.succeededFuture(engine.capacity().isLagging()))
                 .on(StorageMessages.GetStats.class, get -> Future.succeededFuture(stats()));
     }
 

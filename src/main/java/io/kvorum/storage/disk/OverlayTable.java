@@ -113,4 +113,9 @@ final class OverlayTable implements Table {
     public boolean isBehind() {
         return table.isBehind();
     }
+
+    @Override
+    public boolean isLagging() {
+        return table.isLagging();
+    }
 }

@@ -62,6 +62,11 @@ public final class Capacity {
         return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory());
     }
 
+    /** Whether the table's compaction lags; never if the records are in memory. */
+    public boolean isLagging() {
+        return guards.table() != null && guards.table().isLagging();
+    }
+
     /**
      * Returns the prefixes whose tombstones should be purged early: the empty prefix if memory or disk is nearly full,
      * and otherwise the prefixes of the quotas that are nearly full.

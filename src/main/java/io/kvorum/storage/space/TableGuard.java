@@ -91,6 +91,11 @@ public final class TableGuard {
         }
     }
 
+    /** Whether writes that can wait should, so that {@link #requireRoom} need not refuse the others. */
+    public boolean isLagging() {
+        return store.table().isLagging();
+    }
+
     private long roomBytes() {
         return room.usableBytes() - workingBytes() - diskReserveBytes;
     }

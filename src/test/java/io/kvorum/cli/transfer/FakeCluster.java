@@ -22,6 +22,7 @@ final class FakeCluster implements Cluster {
 
     boolean keepsSiblings;
     long rested;
+    Runnable beforeBatch = () -> {};
 
     @Override
     public Supplier<String> page(String prefix, String after) {
@@ -51,6 +52,7 @@ final class FakeCluster implements Cluster {
 
     @Override
     public Supplier<List<String>> batch(List<String> puts) {
+        beforeBatch.run();
         batches.add(puts);
         List<String> outcomes = puts.stream().map(this::put).toList();
         return () -> outcomes;

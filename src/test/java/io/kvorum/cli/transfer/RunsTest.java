@@ -89,8 +89,26 @@ class RunsTest {
     @Test
     void many_keys_go_in_several_batches_and_all_arrive() throws IOException {
         assertThat(load(lines(0, 1201)).keys()).isEqualTo(1201);
-        assertThat(cluster.batches).hasSize(3);
+        assertThat(cluster.batches).map(List::size).containsExactly(512, 512, 177);
         assertThat(cluster.keys).hasSize(1201);
+    }
+
+    @Test
+    void batches_grow_while_the_cluster_keeps_up_and_shrink_after_a_refusal() throws IOException {
+        load(lines(0, 2500));
+        assertThat(cluster.batches).map(List::size).startsWith(512, 512, 640, 800);
+
+        cluster.batches.clear();
+        cluster.codes.add("overloaded");
+        load(lines(0, 2500));
+        assertThat(cluster.batches).map(List::size).startsWith(512, 1, 512, 256, 320);
+    }
+
+    @Test
+    void batches_shrink_while_a_node_delays_them() throws IOException {
+        cluster.beforeBatch = () -> clock.advanceMillis(2_000);
+        load(lines(0, 2500));
+        assertThat(cluster.batches).map(List::size).startsWith(512, 512, 256, 128, 128);
     }
 
     @Test

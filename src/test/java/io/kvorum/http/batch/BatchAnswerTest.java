@@ -107,6 +107,30 @@ class BatchAnswerTest {
     }
 
     @Test
+    void no_item_starts_while_a_batch_is_held() {
+        BatchAnswer batch = batch();
+        Promise<Void> release = Promise.promise();
+        batch.holdUntil(release.future());
+        batch.run(new Reads(3));
+        batch.advance();
+        assertThat(asked).isEmpty();
+        release.complete();
+        assertThat(asked).hasSize(3);
+    }
+
+    @Test
+    void a_held_batch_ends_when_its_client_leaves() {
+        BatchAnswer batch = batch();
+        Promise<Void> release = Promise.promise();
+        batch.holdUntil(release.future());
+        Future<Answer> answer = batch.run(new Reads(3));
+        batch.stop();
+        assertThat(answer.isComplete()).isTrue();
+        release.complete();
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
     void in_any_order_an_answer_waits_for_a_moment_and_not_for_a_slower_item() {
         BatchAnswer batch = batch();
         batch.answerInAnyOrder(scheduler);

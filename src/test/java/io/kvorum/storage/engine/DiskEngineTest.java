@@ -192,8 +192,10 @@ class DiskEngineTest {
     @Test
     void a_table_that_is_behind_refuses_a_write_before_the_log_has_it() {
         StorageRig rig = filled(ON_DISK);
+        assertThat(rig.engine.capacity().isLagging()).isFalse();
         rig.tables.latest().setBehind(true);
 
+        assertThat(rig.engine.capacity().isLagging()).isTrue();
         assertCode(rig.put("refused", "v"), FailureCode.OVERLOADED);
 
         assertThat(rig.restart(disk).opened().held("refused")).isNull();

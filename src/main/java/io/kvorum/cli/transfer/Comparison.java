@@ -1,0 +1,80 @@
+package io.kvorum.cli.transfer;
+
+import io.kvorum.json.fast.Utf8;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Merges the keys of a cluster with those of a backup, both in key order, to find what is already restored. */
+final class Comparison implements Sink {
+    private static final int ENTRIES_PER_STEP = 1_000;
+
+    private final Items backup;
+    private final Pace pace;
+    private final Consumer<String> otherData;
+    private final RestoredEntries restored = new RestoredEntries();
+
+    /** The first entry of the backup that no key of the cluster has passed; null at the start and the end. */
+    private Item.Entry current;
+
+    private long entries;
+    private long unreportedBytes;
+
+    /** @param otherData hears of each key that has a value which the backup lacks */
+    Comparison(Items backup, Pace pace, Consumer<String> otherData) {
+        this.backup = backup;
+        this.pace = pace;
+        this.otherData = otherData;
+    }
+
+    RestoredEntries restored() {
+        return restored;
+    }
+
+    @Override
+    public void entry(String json) throws IOException {
+        unreportedBytes += json.length();
+        step();
+        if (!(EntryForm.read(0, json.getBytes(StandardCharsets.UTF_8)) instanceof Item.Entry held)) {
+            throw new IOException("the node listed a key without a readable value");
+        }
+        Item.Entry saved = find(held.key());
+        if (saved == null || !saved.puts().containsAll(held.puts())) {
+            otherData.accept(held.key());
+        } else if (sorted(saved.puts()).equals(sorted(held.puts()))) {
+            restored.add(saved, EntryForm.newestTimestamp(json));
+        }
+    }
+
+    /** Siblings are ordered by their timestamps, which a restore does not keep. */
+    private static List<String> sorted(List<String> puts) {
+        return puts.size() == 1 ? puts : puts.stream().sorted().toList();
+    }
+
+    /** Reads the backup up to the key. Returns null if it lacks the key. */
+    private Item.Entry find(String key) throws IOException {
+        while (current == null || Utf8.compare(current.key(), key) < 0) {
+            Item item = backup.next();
+            if (item == null) {
+                current = null;
+                return null;
+            }
+            current = item instanceof Item.Entry entry ? entry : null;
+            step();
+        }
+        return current.key().equals(key) ? current : null;
+    }
+
+    private void step() {
+        if (++entries % ENTRIES_PER_STEP == 0 || unreportedBytes >= WriteWindow.MAX) {
+            end();
+        }
+    }
+
+    @Override
+    public void end() {
+        pace.advanced(unreportedBytes);
+        unreportedBytes = 0;
+    }
+}

@@ -1,0 +1,14 @@
+package io.kvorum.cli.transfer;
+
+/** The rate limit of a run, which also learns of its progress. */
+@FunctionalInterface
+public interface Pace {
+    Pace UNLIMITED = bytes -> {};
+
+    /**
+     * Reports a finished step, and blocks until the next one may begin.
+     *
+     * @param bytes about how much the step sent to the cluster or received from it
+     */
+    void advanced(long bytes);
+}

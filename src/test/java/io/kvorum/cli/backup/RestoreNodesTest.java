@@ -1,0 +1,217 @@
+package io.kvorum.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.kvorum.cli.CliTest;
+import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.command.Session;
+import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.cli.transfer.BackupWriter;
+import io.kvorum.cli.transfer.Cluster;
+import io.kvorum.cli.transfer.ImportRun.Mode;
+import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.transfer.Report;
+import io.kvorum.cli.transfer.RestoreRun;
+import io.kvorum.cli.transfer.RestoredEntries;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.testing.Http;
+import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.TestNodes;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores into real nodes, of which the command is given one address. */
+@Tag("long")
+class RestoreNodesTest extends CliTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path directory;
+
+    private TestNodes nodes;
+    private String backup;
+
+    @BeforeEach
+    void prepare() {
+        nodes = new TestNodes(directory.resolve("data"));
+        backup = directory.resolve("backup").toString();
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private Outcome kvorum(String... args) {
+        return run(Map.of("KVORUM_SERVER", nodes.address("node1")), args);
+    }
+
+    private static List<String> entries(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"key\":\"k%05d\",\"value\":{\"n\":%d}}".formatted(i, i))
+                .toList();
+    }
+
+    private void save(List<String> entries) throws IOException {
+        try (OutputStream out = Files.newOutputStream(Path.of(backup))) {
+            BackupWriter writer = new BackupWriter(out, "2030-12-24T02:00:00Z", "", Origin.UNKNOWN);
+            for (String entry : entries) {
+                writer.entry(entry);
+            }
+            writer.end();
+        }
+    }
+
+    private List<String> held() {
+        return kvorum("export").succeeded().lines().stream()
+                .map(JsonObject::new)
+                .map(entry -> JsonObject.of("key", entry.getValue("key"), "value", entry.getValue("value"))
+                        .encode())
+                .toList();
+    }
+
+    private ClusterCalls calls(Session session) {
+        return new ClusterCalls(
+                session, KvClientOptions.of(nodes.address("node1")).timeout(PATIENCE));
+    }
+
+    /** Stops two nodes in the second round for two minutes of virtual time, and kills the command in the third. */
+    private final class Interrupted implements Cluster {
+        private final Cluster real;
+        private boolean hasStopped;
+        private long downMillis;
+
+        Interrupted(Cluster real) {
+            this.real = real;
+        }
+
+        @Override
+        public Supplier<List<String>> batch(List<String> puts) {
+            if (puts.get(0).contains("k01024")) {
+                real.batch(puts.subList(puts.size() / 2, puts.size())).get();
+                throw new CancellationException();
+            }
+            if (puts.get(0).contains("k00512") && !hasStopped) {
+                hasStopped = true;
+                List.of("node1", "node2").forEach(nodes::stop);
+                downMillis = Duration.ofMinutes(2).toMillis();
+            }
+            return real.batch(puts);
+        }
+
+        @Override
+        public void rest(long millis) {
+            if (downMillis <= 0) {
+                real.rest(100);
+                return;
+            }
+            downMillis -= millis;
+            if (downMillis <= 0) {
+                List.of("node1", "node2").forEach(nodes::start);
+            }
+        }
+
+        @Override
+        public Supplier<String> page(String prefix, String after) {
+            return real.page(prefix, after);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lww", "siblings"})
+    void a_restore_outlasts_a_restart_of_the_nodes_and_resumes_after_its_own(String conflicts) throws IOException {
+        nodes.with("conflicts=" + conflicts).start(3);
+        save(entries(1_500));
+        try (Session session = new Session();
+                BackupReader reader = new BackupReader(Files.newInputStream(Path.of(backup)))) {
+            ClusterCalls real = calls(session);
+            RestoreRun run = new RestoreRun(new Interrupted(real), real::destination, Report.IGNORED);
+            assertThatThrownBy(() ->
+                            run.write(reader, new RestoredEntries(), Mode.OVERWRITE, new ManualClock(), Pace.UNLIMITED))
+                    .isInstanceOf(CancellationException.class);
+        }
+        List<String> before = held();
+        assertThat(before)
+                .containsAll(entries(1_024))
+                .doesNotContain(entries(1_025).get(1_024));
+        assertThat(kvorum("restore", backup).failed(4, "not_empty").err()).contains("--resume");
+
+        Outcome resumed = kvorum("restore", backup, "--resume");
+
+        assertThat(resumed.out()).isEqualTo("restored 1500 keys, the entire backup\n");
+        assertThat(resumed.err()).contains("resuming: the cluster already has " + before.size() + " keys");
+        assertThat(held()).isEqualTo(entries(1_500));
+        assertThat(Http.get(nodes.url("node1", "/metrics")).body()).contains("route=\"/cluster/tasks\"");
+    }
+
+    @Test
+    void resuming_writes_nothing_into_a_cluster_with_other_data_unless_told_to() throws IOException {
+        nodes.start(1);
+        save(entries(3));
+        assertThat(kvorum("restore", backup, "--resume", "--prefix", "k00000")
+                        .succeeded()
+                        .out())
+                .startsWith("restored 1 key");
+        kvorum("put", "k00002", "--json", "{\"n\":7}").succeeded();
+        List<String> before = held();
+
+        assertThat(kvorum("restore", backup, "--resume").failed(4, "not_empty").err())
+                .contains("k00002");
+        kvorum("restore", directory.toString(), "--resume").failed(2, "usage");
+        kvorum("restore", "-", "--resume").failed(2, "usage");
+        kvorum("restore", backup, "--resume", "--dry-run").failed(2, "usage");
+        kvorum("restore", backup + ".missing", "--resume").failed(1, "error");
+        assertThat(held()).isEqualTo(before);
+
+        assertThat(kvorum("restore", backup, "--resume", "--missing-only").out())
+                .isEqualTo("restored 1 key, kept 2 already in the cluster\n");
+        assertThat(kvorum("restore", backup, "--resume", "--overwrite").out())
+                .isEqualTo("restored 3 keys, the entire backup\n");
+        assertThat(held()).isEqualTo(entries(3));
+    }
+
+    @Test
+    void every_member_gets_batches_and_only_of_its_own_keys() {
+        nodes.start(4);
+        List<String> ids = List.of("node1", "node2", "node3", "node4");
+        try (Session session = new Session()) {
+            ClusterCalls cluster = calls(session);
+            // The first batches leave before the members are known.
+            await().atMost(PATIENCE).pollInSameThread().untilAsserted(() -> {
+                double forwards = sum(ids, "kvorum_forwards_total");
+                assertThat(cluster.batch(entries(100)).get()).allMatch(result -> result.startsWith("{\"status\":200,"));
+                assertThat(sum(ids, "kvorum_forwards_total")).isEqualTo(forwards);
+                assertThat(ids).allSatisfy(id -> assertThat(
+                                sum(List.of(id), "kvorum_http_requests_seconds_count{method=\"POST\",route=\"/kv\""))
+                        .isPositive());
+            });
+        }
+    }
+
+    private double sum(List<String> ids, String series) {
+        return ids.stream()
+                .flatMap(id -> Http.get(nodes.url(id, "/metrics")).body().lines())
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+}

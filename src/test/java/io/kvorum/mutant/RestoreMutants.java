@@ -1,0 +1,45 @@
+package io.kvorum.mutant;
+
+import java.util.List;
+
+/** Restores: resuming, the order of a key's writes, and back pressure. */
+final class RestoreMutants {
+    private static final String RUN = "cli/transfer/RestoreRun.java";
+    private static final String TEST = "cli.transfer.RestoreRunTest#";
+    private static final String WHY = "commands are not simulated";
+    private static final String REPEAT = "run.run(() -> again.hasNext() ? again.next() : null);";
+    private static final String MISSING = "run.run(() -> nextMissing(backup, restored, pace));";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of("resume-trusts-one-replica", "A resumed restore skips the writes that were in flight.")
+                    .in(RUN, REPEAT, "")
+                    .caughtByTest(TEST + "only_the_last_rounds_are_written_twice", WHY),
+            Mutant.of("resume-buries-its-doubts", "The writes in doubt are repeated after the missing ones.")
+                    .in(RUN, REPEAT, "")
+                    .in(RUN, MISSING, MISSING + REPEAT)
+                    .caughtByTest(
+                            TEST + "a_second_interruption_does_not_hide_the_writes_that_the_first_left_in_doubt", WHY),
+            Mutant.of("resume-skips-gaps", "A resumed restore continues after the last key that it finds.")
+                    .in(
+                            "cli/transfer/LineSet.java",
+                            "return bordersUpToLine % 2 == 1;",
+                            "return bordersUpToLine < length;")
+                    .caughtByTest(TEST + "after_any_interruptions_a_quorum_has_every_key", WHY),
+            Mutant.of("resume-compares-only-names", "Another value under a key of the backup is not other data.")
+                    .in("cli/transfer/Comparison.java", " || !saved.puts().containsAll(held.puts())", "")
+                    .caughtByTest(TEST + "keys_and_values_that_the_backup_lacks_are_reported", WHY),
+            Mutant.of("restore-gives-up-on-a-restart", "A restore waits only a minute for nodes that restart.")
+                    .in(RUN, "Patience.forRestarts(cluster, report)", "new Patience(cluster, report)")
+                    .caughtByTest(TEST + "nodes_may_be_down_for_minutes_but_not_for_ever", WHY),
+            Mutant.of("restore-outlasts-its-cluster", "A restore succeeds although the nodes came back empty.")
+                    .in(RUN, "!target.equals(now)", "false")
+                    .caughtByTest(TEST + "nodes_that_return_as_another_cluster_fail_the_restore", WHY),
+            Mutant.of("lanes-split-a-key", "The writes of one key go to different nodes at the same time.")
+                    .in("cli/transfer/Lane.java", "nodes.computeIfAbsent(key, nodeOf)", "nodeOf.apply(key)")
+                    .caughtByTest("cli.transfer.LaneTest", WHY),
+            Mutant.of("import-ignores-back-pressure", "Batches keep growing although a node delays them.")
+                    .in("cli/transfer/WriteWindow.java", " || tookNanos > SLOW_NANOS", "")
+                    .caughtByTest("cli.transfer.RunsTest#batches_shrink_while_a_node_delays_them", WHY));
+
+    private RestoreMutants() {}
+}
