@@ -10,6 +10,7 @@ import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Move;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,8 +53,14 @@ class MoveRebootSchedulesTest {
     }
 
     private void reboot(int... nodes) {
+        reboot(script::pass, nodes);
+    }
+
+    /** @param wait lets most of the time pass */
+    private void reboot(LongConsumer wait, int... nodes) {
         script.kill(nodes);
-        script.pass(REBOOT_MILLIS);
+        script.pass(NOTICED_MILLIS);
+        wait.accept(REBOOT_MILLIS - NOTICED_MILLIS);
         script.start(nodes);
         script.pass(NOTICED_MILLIS);
     }
@@ -75,7 +82,7 @@ class MoveRebootSchedulesTest {
         MoveTraffic traffic = new MoveTraffic(founded);
         beginMove(founded, 1, 2, 4);
 
-        reboot(node);
+        reboot(traffic::pauseFor, node);
 
         assertSameMoveEndsWith(1, 2, 4);
         traffic.assertNothingLostAmong(1, 2, 4);
@@ -89,7 +96,7 @@ class MoveRebootSchedulesTest {
 
         for (int node = 4; node >= 1; node--) {
             script.changeAddress(node);
-            reboot(node);
+            reboot(traffic::pauseFor, node);
         }
 
         assertSameMoveEndsWith(1, 2, 3, 4);
@@ -140,7 +147,7 @@ class MoveRebootSchedulesTest {
         assertThat(script.status(1).detail())
                 .contains("up to 2 minutes for node4", "is called off", "kvorum cluster leave");
 
-        script.until("the end of the move", () -> script.status(1).detail().contains("up to a minute"));
+        script.until("the last minute", () -> script.status(1).detail().contains("up to a minute"));
         script.until("the end of the move", () -> !script.topology(1).layout().isMoving());
         script.start(4);
         script.until("the reset", () -> script.node(4).held(copied) == null);
