@@ -236,8 +236,8 @@ final class MoveMutants {
                             "it only discards the copy"),
             Mutant.of(
                             "newcomer-is-not-repaired",
-                            "After the switch, a newcomer lacks the writes that it missed for a day.")
-                    .in("replication/repair/Repair.java", "compareAfterSwitch(after.layout().last(), before, now);", "")
+                            "After N has risen, a newcomer lacks the writes that it missed for a day.")
+                    .in("replication/repair/Repair.java", "copies(now) > copies(before)", "false")
                     .caughtByTest(
                             REBOOTS + "newcomer_gets_the_writes_that_it_missed_after_its_copy",
                             "nobody may read the key meanwhile"),

@@ -1,6 +1,5 @@
 package io.kvorum.replication.repair;
 
-import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Move;
 import io.kvorum.cluster.Topology;
@@ -26,28 +25,17 @@ public record Repair(AntiEntropy antiEntropy, HintedHandoff hintedHandoff, OpenP
     @Override
     public void changed(Topology after, Ring before, Ring now) {
         antiEntropy.changed(after, before, now);
-        compareAfterSwitch(after.layout().last(), before, now);
+        if (after.layout().last() != null && copies(now) > copies(before)) {
+            // The new replicas may have missed writes during the move, and replace no replica that would hand them
+            // over.
+            antiEntropy.missedByAll();
+        }
         after.departed().stream().filter(id -> !after.isReplica(id)).forEach(hintedHandoff::forget);
         hintedHandoff.dropReservedOfFormerReplicas(before, now, joinedByMove(after, before));
     }
 
-    /**
-     * Makes the members due to which a switch has just given keys. They may have missed writes during the move, while
-     * anti-entropy covered only the former layout. If members have left, all are due anyway.
-     */
-    private void compareAfterSwitch(Move lastOrNull, Ring before, Ring now) {
-        if (lastOrNull == null) {
-            return;
-        }
-        boolean hasSameZones = before.nodes().stream()
-                .allMatch(id -> before.members().zoneOf(id).equals(now.members().zoneOf(id)));
-        if (!hasSameZones || !before.placement().equals(now.placement())) {
-            antiEntropy.missedByAll();
-        }
-        lastOrNull.joining().stream()
-                .map(Member::id)
-                .filter(id -> !before.members().contains(id))
-                .forEach(antiEntropy::missed);
+    private static int copies(Ring ring) {
+        return Math.min(ring.placement().n(), ring.nodes().size());
     }
 
     /** The members that the last switch added to the earlier ring. */

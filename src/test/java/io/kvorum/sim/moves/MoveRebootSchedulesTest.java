@@ -199,21 +199,25 @@ class MoveRebootSchedulesTest {
         script.awaitMembers(1, 2, 3, 4, 5);
     }
 
-    @Test
-    void newcomer_gets_the_writes_that_it_missed_after_its_copy() {
-        beginMove(MoveScript.of(3), 1, 2, 3, 4);
-        script.drop("");
-        script.copyButHoldSwitch();
+    /** Of three founders, one hands the key over. A single founder keeps it, because N rises. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 1})
+    void newcomer_gets_the_writes_that_it_missed_after_its_copy(int founders) {
+        int slow = founders + 1;
+        int[] members = IntStream.rangeClosed(1, founders + 2).toArray();
+        beginMove(MoveScript.of(founders), members);
         String missed = keyOfNewcomer("missed");
-        script.drop(".>4 replicate");
-        assertThat(script.client().put(1, missed, "v")).isEqualTo(WRITTEN);
+        // Both newcomers copy, but the switch waits for the report of one.
+        script.drop(slow + ">. voters|.>" + slow + " voters");
+        script.pass(10_000);
+        script.plant(missed, "v", IntStream.rangeClosed(1, founders).toArray());
         // The comparisons that are due since the start end before the switch.
         script.pass(30_000);
-        script.drop("");
-        script.release();
+        assertThat(script.node(newcomer).held(missed)).isNull();
 
-        script.awaitMembers(1, 2, 3, 4);
-        script.until("the repair", () -> script.node(4).held(missed) != null);
+        assertSameMoveEndsWith(members);
+
+        script.until("the repair", () -> script.node(newcomer).held(missed) != null);
     }
 
     @Test
