@@ -1,7 +1,8 @@
 // Real nodes of target/kvorum.jar, on free ports of the loopback interface.
 import { execFileSync, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, openSync, rmSync } from 'node:fs';
+import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -9,14 +10,18 @@ import { fileURLToPath } from 'node:url';
 export const TARGET = fileURLToPath(new URL('../../../target/', import.meta.url));
 export const PATIENCE_MS = 60_000;
 const JAVA = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx512m', '-jar', `${TARGET}kvorum.jar`];
+// Below the ephemeral ports, which the system may give to any other socket while a node is starting or dead.
+const PORTS = [20_000, 32_768];
+const drawnPorts = new Set();
 
-/** Tries `check` until it does not throw, and gives its result. */
-export async function eventually(check) {
+/** Tries `check` until it does not throw, and gives its result. Gives up early, with the signal's reason, once that is aborted. */
+export async function eventually(check, signal) {
   const deadline = Date.now() + PATIENCE_MS;
   for (;;) {
     try {
       return await check();
     } catch (failure) {
+      signal?.throwIfAborted();
       if (Date.now() > deadline) throw failure;
       await pause(100);
     }
@@ -27,14 +32,23 @@ export function kvorum(...args) {
   return execFileSync('java', [...JAVA, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
 }
 
-export async function listening(server) {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+export async function listening(server, port = 0) {
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   return server.address().port;
 }
 
+/** A port that is free now, and that no earlier call has given. */
 export async function freePort() {
+  const port = randomInt(...PORTS);
+  if (drawnPorts.has(port)) return freePort();
+  drawnPorts.add(port);
   const server = createServer();
-  const port = await listening(server);
+  try {
+    await listening(server, port);
+  } catch (failure) {
+    if (failure.code === 'EADDRINUSE') return freePort();
+    throw failure;
+  }
   await once(server.close(), 'close');
   return port;
 }
@@ -60,6 +74,8 @@ export class Cluster {
   nodes = {};
   /** Gets each call to a proxied node with that node's id, and settles when it may pass. A rejection cuts its connection. */
   admit = async () => {};
+  /** Aborted when a node exits that no test has killed. */
+  #running = new AbortController();
 
   /** @param name of the directory below target/console for data and logs */
   constructor(name) {
@@ -95,8 +111,22 @@ export class Cluster {
     node.process = spawn('java',
       [...JAVA, 'server', '--id', id, '--addr', `:${node.port}`, '--data-dir', this.directory, '--peers', peers, ...settings.flatMap((setting) => ['--set', setting])],
       { stdio: ['ignore', log, log] });
-    node.ended = once(node.process, 'exit');
-    await eventually(() => this.send('GET', '/health/ready', { id }));
+    const child = node.process;
+    node.ended = once(child, 'exit').then(([status, signal]) => `exited with ${signal ?? `status ${status}`}`, (failure) => `did not start (${failure.message})`)
+      .then((how) => child.killed || this.#running.abort(new Error(`${id} ${how}. ${this.#endOfLog(id)}`)));
+    await this.#eventually(() => this.send('GET', '/health/ready', { id }).catch((failure) => {
+      throw new Error(`${id} is not ready: ${failure.cause?.code ?? failure.message}. ${this.#endOfLog(id)}`);
+    }));
+  }
+
+  #eventually(check) {
+    return eventually(check, this.#running.signal);
+  }
+
+  /** The last lines, without stack frames and the refusals of our own polling. */
+  #endOfLog(id) {
+    const lines = readFileSync(`${this.directory}/${id}.log`, 'utf8').split('\n').filter((line) => !/^(\s|$)|GET \/health\/ready/.test(line));
+    return ['Its log ends:', ...lines.slice(-3).map((line) => line.slice(0, 300))].join('\n');
   }
 
   async kill(id) {
@@ -120,7 +150,7 @@ export class Cluster {
 
   /** Stores a value, and tries again while the cluster is busy with itself. */
   put(key, body, { type = 'text/plain', query = '', id } = {}) {
-    return eventually(() => this.send('PUT', `/kv/${encodeURIComponent(key)}?raw${query}`, { body, type, id }));
+    return this.#eventually(() => this.send('PUT', `/kv/${encodeURIComponent(key)}?raw${query}`, { body, type, id }));
   }
 
   get(key) {
@@ -129,10 +159,13 @@ export class Cluster {
 
   /** Waits until all members are up and the zones are in force. */
   settled() {
-    return eventually(async () => {
-      const status = JSON.parse(await this.send('GET', '/cluster/status'));
-      const ready = status.nodes.every(({ state, voting, unreachable }) => state === 'up' && voting?.state === 'ready' && unreachable.length === 0);
-      if (!ready || status.move || !status.layout.zones) throw new Error(`The cluster has not settled: ${JSON.stringify(status)}`);
+    return this.#eventually(async () => {
+      const { nodes, move, layout } = JSON.parse(await this.send('GET', '/cluster/status'));
+      const unready = nodes.filter(({ state, voting, unreachable }) => state !== 'up' || voting?.state !== 'ready' || unreachable.length > 0)
+        .map(({ id, state, detail, voting, unreachable }) => ({ id, state, detail, voting, unreachable }));
+      if (unready.length > 0 || move || !layout.zones) {
+        throw new Error(`The cluster has not settled: ${JSON.stringify({ zones: layout.zones, unready, move })}`);
+      }
     });
   }
 
