@@ -88,11 +88,16 @@ public final class MoveScript {
 
     /** No node has been started, and none is told N, W or R. None keeps hints, so a write stays away from a replica that it missed. */
     MoveScript(int founders) {
+        this(founders, 1);
+    }
+
+    /** The same with other delays of the network and the disks. */
+    MoveScript(int founders, long seed) {
         SimSettings settings = SimSettings.of(founders, NODES - founders);
         cluster = new SimCluster(
                 settings,
                 Collections.nCopies(NODES, SimBuild.TODAY),
-                1,
+                seed,
                 Boolean.getBoolean("script.log") ? System.out::println : null);
         for (int i = 0; i < NODES; i++) {
             JsonObject config = settings.config(i);
@@ -336,7 +341,7 @@ public final class MoveScript {
                 && members.stream().allMatch(node(at).process().coordinator().peers()::reachable);
     }
 
-    private String describe(int at) {
+    String describe(int at) {
         return serves(at)
                 ? "\n%d has %s, %s, %s, receiving %s, %s"
                         .formatted(

@@ -1,0 +1,109 @@
+package io.kvorum.sim.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.runtime.SimTime;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three nodes in three zones found a cluster while their JVMs are cold: they start apart, pause often, and have slow calls and disks.
+ * {@code -Dfounding.seeds=N -Dfounding.from=S} runs other seeds.
+ */
+@Tag("long")
+class ColdFoundingTest {
+    private static final int[] FOUNDERS = {1, 2, 3};
+    private static final long MILLI = 1_000_000;
+    private static final long SETTLED_MILLIS = 30_000;
+    private static final long STEP_MILLIS = 100;
+    private static final String SETTINGS =
+            "{\"conflicts\":\"siblings\",\"quorum\":{\"timeoutMs\":10000,\"peerTimeoutMs\":1000}}";
+
+    @Test
+    void cluster_comes_to_rest_with_its_zones_in_force() {
+        long from = Long.getLong("founding.from", 1);
+        List<String> failures = LongStream.range(from, from + Long.getLong("founding.seeds", 20))
+                .mapToObj(seed -> new Founding(seed).failure())
+                .flatMap(Optional::stream)
+                .limit(5)
+                .toList();
+
+        assertThat(failures).isEmpty();
+    }
+
+    /** The run of one seed. */
+    private static final class Founding {
+        private final long seed;
+        private final SplittableRandom random;
+        private final MoveScript script;
+        private final SimCluster cluster;
+        private final SimTime time;
+
+        Founding(long seed) {
+            this.seed = seed;
+            random = new SplittableRandom(seed);
+            script = new MoveScript(FOUNDERS.length, seed).nameZones().configure(SETTINGS);
+            cluster = script.cluster();
+            time = cluster.time();
+        }
+
+        /** Returns the seed and the nodes' states if the cluster does not settle in time. */
+        Optional<String> failure() {
+            cluster.tune(Tuning.draw(seed).withAmpleMemory());
+            int apartMillis = oneOf(1, 50, 300, 1_500, 8_000);
+            int coldMillis = oneOf(1_000, 3_000, 6_000);
+            for (int number : FOUNDERS) {
+                time.after(random.nextInt(apartMillis) * MILLI, () -> startCold(number, coldMillis));
+            }
+            while (!isSettled() && script.nowMillis() < SETTLED_MILLIS) {
+                script.pass(STEP_MILLIS);
+            }
+            return isSettled()
+                    ? Optional.empty()
+                    : Optional.of("Seed " + seed + ": "
+                            + Arrays.stream(FOUNDERS).mapToObj(script::describe).toList());
+        }
+
+        private boolean isSettled() {
+            return script.areAtRest(FOUNDERS)
+                    && !script.topology(1).layout().zones().isEmpty();
+        }
+
+        private void startCold(int number, int coldMillis) {
+            SimNode node = script.node(number);
+            script.launch(number);
+            slowDown(node, oneOf(0, 20, 300), oneOf(0, 20, 200, 700));
+            time.after(coldMillis * MILLI, () -> slowDown(node, 0, 0));
+            pauseUntil(node, script.nowMillis() + coldMillis, oneOf(20, 200, 1_500));
+        }
+
+        private void slowDown(SimNode node, long diskMillis, long callMillis) {
+            node.slowDisk(diskMillis * MILLI);
+            cluster.nodes().forEach(to -> cluster.network().link(node.id(), to.id()).extraNanos = callMillis * MILLI);
+        }
+
+        private void pauseUntil(SimNode node, long warmMillis, int longestMillis) {
+            time.after(random.nextInt(oneOf(5, 50, 500)) * MILLI, () -> {
+                if (script.nowMillis() < warmMillis) {
+                    node.pause();
+                    time.after((1 + random.nextInt(longestMillis)) * MILLI, () -> {
+                        node.resume();
+                        pauseUntil(node, warmMillis, longestMillis);
+                    });
+                }
+            });
+        }
+
+        private int oneOf(int... choices) {
+            return choices[random.nextInt(choices.length)];
+        }
+    }
+}
