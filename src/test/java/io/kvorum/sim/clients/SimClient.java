@@ -336,7 +336,7 @@ public final class SimClient {
     /** Stores stall even in calm runs. A node whose store stalls while it saves the member list answers no call. */
     private boolean blamesStalledNode(KvorumException failure, long began) {
         return cluster.nodes().stream()
-                .anyMatch(node -> node.hasStoreStalledTwiceSince(began)
+                .anyMatch(node -> node.hasStoreStalledLongSince(began)
                         && failure.getMessage().startsWith("Node " + node.id() + " stopped responding"));
     }
 

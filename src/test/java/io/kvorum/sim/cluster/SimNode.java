@@ -428,8 +428,8 @@ public final class SimNode {
         }
     }
 
-    public boolean hasStoreStalledTwiceSince(long nanos) {
-        return latestStoreThread != null && latestStoreThread.hasStalledTwiceSince(nanos);
+    public boolean hasStoreStalledLongSince(long nanos) {
+        return latestStoreThread != null && latestStoreThread.hasStalledLongSince(nanos);
     }
 
     public void slowDisk(long nanos) {

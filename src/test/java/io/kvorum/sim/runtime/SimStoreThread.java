@@ -17,6 +17,11 @@ public final class SimStoreThread implements Scheduler, Executor {
     private static final int TASKS_PER_STALL = 300;
     private static final int READS_PER_STALL = 25;
     private static final int LONGEST_STALL_MILLIS = 100;
+    /** Peers suspect no node that has been silent for less than this. */
+    private static final long SILENCE_NANOS = 100_000_000;
+    /** Stalls are in a row if no more than a few disk operations lie between them. */
+    private static final long ROW_GAP_NANOS = 2_000_000;
+
     private static final int READS_PER_FAILURE = 4;
     private static final int WRITES_PER_REFUSAL = 3;
 
@@ -27,7 +32,12 @@ public final class SimStoreThread implements Scheduler, Executor {
     private boolean isInTask;
     private boolean stalls = true;
     private long lastStallEndNanos;
-    private long previousStallEndNanos;
+    /** The sum of the latest stalls in a row. */
+    private long rowNanos;
+    /** When the latest long row reached {@link #SILENCE_NANOS}. */
+    private long silentFromNanos;
+
+    private long silentUntilNanos;
 
     public SimStoreThread(SimLoop process, Random random, Coverage coverage) {
         this.process = process;
@@ -40,9 +50,9 @@ public final class SimStoreThread implements Scheduler, Executor {
         stalls = false;
     }
 
-    /** One stall is too short for peers to give up on the node, but two in a row may not be. */
-    public boolean hasStalledTwiceSince(long nanos) {
-        return previousStallEndNanos > nanos;
+    /** Whether stalls in a row have lasted long enough for peers to give up on the node, and went on after this time. */
+    public boolean hasStalledLongSince(long nanos) {
+        return silentFromNanos <= process.nowNanos() && silentUntilNanos > nanos;
     }
 
     @Override
@@ -56,8 +66,7 @@ public final class SimStoreThread implements Scheduler, Executor {
     private void scheduleNext() {
         int stall = stallMillis(TASKS_PER_STALL, "store stalled");
         if (stall > 0) {
-            previousStallEndNanos = lastStallEndNanos;
-            lastStallEndNanos = process.nowNanos() + stall * 1_000_000L;
+            noteStall(stall * 1_000_000L);
         }
         process.after(stall, () -> {
             Runnable task = tasks.remove();
@@ -71,6 +80,16 @@ public final class SimStoreThread implements Scheduler, Executor {
                 isInTask = false;
             }
         });
+    }
+
+    private void noteStall(long nanos) {
+        long now = process.nowNanos();
+        rowNanos = nanos + (now - lastStallEndNanos <= ROW_GAP_NANOS ? rowNanos : 0);
+        lastStallEndNanos = now + nanos;
+        if (rowNanos >= SILENCE_NANOS) {
+            silentFromNanos = lastStallEndNanos - (rowNanos - SILENCE_NANOS);
+            silentUntilNanos = lastStallEndNanos;
+        }
     }
 
     /**
