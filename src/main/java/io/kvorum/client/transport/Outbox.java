@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
  * <ol>
  *   <li>If no request is in flight, a call is sent at once, as a request of its own.
  *   <li>While two or more calls are in flight, further calls are queued until those have ended, a batch is full, or 10
- *       to 50 ms have passed ({@link QueueingDelay}). They wait longer only when all connections are in use. See also {@link Linger} and
- *       {@link #ENOUGH_READS}.
+ *       to 50 ms have passed ({@link QueueingDelay}). They wait longer only when all connections are in use. See
+ *       also {@link Linger} and {@link #ENOUGH_READS}.
  *   <li>Calls are sent in the order in which they were made. A batch contains each key once, because a node runs the
  *       items for one key in sequence, and each would wait for the disk. Identical reads share an item.
  *   <li>Batches go only to an endpoint that has shown that it returns results in any order. Otherwise a slow item would

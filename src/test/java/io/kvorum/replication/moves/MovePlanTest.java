@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.RingMembers;
@@ -52,6 +53,20 @@ class MovePlanTest {
                 .contains(
                         "b would hold 100.0 MiB in memory, but its limit is 99.0 MiB",
                         "c would receive 100.0 MiB, but its disk has only 50.0 MiB free");
+    }
+
+    private static NodeStatus voting(String state) {
+        return NodeStatuses.basic(
+                NodeStatus.UP, null, null, 1, null, null, null, null, null, new VotingStatus(null, state, null));
+    }
+
+    @Test
+    void only_a_member_that_waits_for_its_voters_blocks_the_move() {
+        NodeStatus ready = voting(VotingStatus.READY);
+        NodeStatus waiting = voting(VotingStatus.WAITING);
+
+        assertThat(growing(ready, waiting, waiting).hasBlockedVoter()).isFalse();
+        assertThat(growing(waiting, ready, ready).hasBlockedVoter()).isTrue();
     }
 
     private static NodeStatus onDisk(long tableMib, long recordMib, long freeMib) {

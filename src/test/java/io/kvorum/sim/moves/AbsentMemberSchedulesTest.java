@@ -116,6 +116,18 @@ class AbsentMemberSchedulesTest {
     }
 
     @Test
+    void refusal_names_the_silent_newcomer_and_not_the_dead_member_that_the_move_can_do_without() {
+        MoveScript script = MoveScript.of(4);
+        script.kill(4);
+        script.pass(NOTICED_MILLIS);
+        script.drop(".>5 status");
+        script.start(5);
+
+        assertThat(script.set(1, members(1, 2, 3, 5)))
+                .startsWith("unavailable: The layout change needs node5, which did not respond");
+    }
+
+    @Test
     void leave_beside_a_dead_member_is_refused_while_the_status_of_a_running_one_is_missing() {
         MoveScript script = MoveScript.of(5);
         MoveTraffic traffic = trafficBeside(script, 5);
