@@ -169,6 +169,7 @@ class ChartIT {
     }
 
     @Test
+    @Tag("full")
     void rendered_without_the_cluster_one_node_installs_grows_to_three_copies_shrinks_and_grows_again()
             throws IOException {
         try (Release release = open("gitops")) {

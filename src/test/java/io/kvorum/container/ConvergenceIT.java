@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that fall behind: frozen, cut off, or back from the dead without what they missed. Reads bring them up to date. */
 @Tag("long")
+@Tag("full")
 @NeedsPosix
 class ConvergenceIT {
     private static final int KEYS = 10;
@@ -34,7 +35,6 @@ class ConvergenceIT {
     }
 
     @Test
-    @Tag("full")
     void a_paused_node_holds_nobody_up_and_catches_up_afterwards() {
         NodeApi first = cluster.node(1);
         NodeApi second = cluster.node(2);
@@ -65,7 +65,6 @@ class ConvergenceIT {
     }
 
     @Test
-    @Tag("full")
     void a_read_repairs_a_stale_replica() {
         cluster.container(3).cutFromPeers();
         writeAll(cluster.node(1), "new");

@@ -88,6 +88,7 @@ class NodeFailureIT {
     }
 
     @Test
+    @Tag("full")
     void all_nodes_killed_under_load_have_every_acknowledged_write() {
         LastWrites writes = new LastWrites();
         try (Writers writers = Writers.start(writes, "load", 3, cluster.all())) {

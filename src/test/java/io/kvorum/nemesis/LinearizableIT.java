@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Conditional writes on real nodes under kills, cuts, pauses and wrong clocks. Faults go on for {@code -Dlinearizable.seconds=<n>}, and
- * until there are 500 histories.
+ * until there are {@code -Dlinearizable.histories} histories, by default 500.
  */
 @Tag("long")
 class LinearizableIT {
@@ -30,7 +30,7 @@ class LinearizableIT {
     /** Only ends a run in which no histories come about. */
     private static final Duration OVERTIME = Duration.ofMinutes(10);
 
-    private static final int FEWEST_HISTORIES = 500;
+    private static final int FEWEST_HISTORIES = Integer.getInteger("linearizable.histories", 500);
     private static final Set<Strike.Kind> FAULTS = EnumSet.of(
             Strike.Kind.KILL, Strike.Kind.PAUSE, Strike.Kind.CUT_OFF, Strike.Kind.CUT_ONE_WAY, Strike.Kind.CLOCK_SKEW);
     private static final int KILLS_OF_A_SCHEDULE = 2;

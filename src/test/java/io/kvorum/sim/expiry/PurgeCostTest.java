@@ -56,6 +56,12 @@ class PurgeCostTest {
     }
 
     @Test
+    void purged_key_is_named_no_more_often_at_12_nodes_than_at_6() {
+        requireNoMoreThanAtSix(12, false);
+    }
+
+    @Test
+    @Tag("full")
     void purged_key_is_named_no_more_often_at_48_nodes_than_at_6() {
         requireNoMoreThanAtSix(48, false);
     }
