@@ -133,6 +133,15 @@ describe('the logic of the console', () => {
     assert.deepEqual(await call('cluster/health.js', 'remarks', status), ['node3, node4, node5 and 43 more cannot reach node2']);
   });
 
+  it('shows the tasks that hold up the move of a large cluster, and every task of a rare kind', async () => {
+    const { nodes } = largeStatus((number) => number === 1);
+    nodes.slice(1).forEach((node, index) => node.tasks = [{ kind: 'move', done: 1 - index / 100, idleSeconds: node.id === 'node5' ? 400 : 0 }]);
+    nodes[2].tasks.push({ kind: 'backup', done: null, idleSeconds: 0 });
+    const { rows, omitted } = await call('cluster/task-rows.js', 'taskRows', nodes);
+    assert.deepEqual(rows.map(({ kind, node }) => `${kind} ${node}`), ['move node5', 'move node48', 'move node47', 'backup node3']);
+    assert.equal(omitted, 44);
+  });
+
   it('warns when keys have no quorum', async () => {
     const status = { nodes: [{ id: 'a', state: 'up' }, { id: 'b', state: 'down' }], joining: [], withoutQuorum: { read: 0, write: 0.31 } };
     assert.deepEqual(await call('cluster/health.js', 'verdict', status),

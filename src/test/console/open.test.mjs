@@ -55,7 +55,7 @@ describe('the console of an open cluster', () => {
     const ring = page.getByRole('img', { name: 'The ring of 3 nodes' });
     await eventually(async () => assert.equal(await ring.locator('.ranges').count(), 3));
     assert.deepEqual(await ring.locator('.zone text').allTextContents(), ['east', 'north', 'west']);
-    assert.match(await page.getByRole('row', { name: /node2/ }).innerText(), /north\s+up\s.*\d+%\s.*B of .*MiB\s.*B of /s);
+    assert.match(await page.getByRole('row', { name: /^node2/ }).innerText(), /north\s+up\s.*\d+%\s.*B of .*MiB\s.*B of /s);
     await shows(page, `--join ${cluster.nodes.node1.address}`);
     await eventually(async () => {
       await cluster.put('traffic', 'through another node', { id: 'node2' });
@@ -63,6 +63,19 @@ describe('the console of an open cluster', () => {
     });
     assert.equal(await page.locator('canvas').count(), 2);
   }));
+
+  it('shows a backup that another node hears of, and its stall', () => visit(browser, cluster.url(), async (page) => {
+    const report = (more) => cluster.send('POST', '/cluster/tasks', { id: 'node2', body: JSON.stringify({ id: 1, kind: 'backup', ...more }) });
+    const showsRow = (more, row) => eventually(async () => {
+      await report(more);
+      assert.match((await page.locator('.tasks tbody tr').allInnerTexts()).join(), row);
+    });
+    await showsRow({ done: 0.999, bytesPerSecond: 2048, secondsLeft: 600 }, /backup\s+from .*99%\s+running\s+2 KiB\/s\s+10 min/s);
+    await showsRow({ done: 0.5, idleSeconds: 420 }, /stalled for 7 min/);
+    await assertAccessible(page);
+    await report({ ended: true });
+    await page.locator('.tasks').waitFor({ state: 'detached' });
+  }, PHONE));
 
   it('keeps a key and a value full of markup as text', async () => {
     const key = `${MARKUP}/../${MARKUP}?#%`;

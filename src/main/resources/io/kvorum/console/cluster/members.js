@@ -17,8 +17,10 @@ export function Members({ members, colour }) {
 function Row({ member, colour }) {
   const { diskUsedBytes: disk, diskFreeBytes: free, storage } = member;
   const room = free === null ? null : Math.max(0, free - (storage?.reserveBytes ?? 0));
+  // Newer nodes show their part of a move among the tasks.
+  const copied = member.tasks ? undefined : member.copied;
   const cells = [
-    [h(Badge, { tone: toneOf(member) }, member.state), h('small', null, member.copied === undefined ? member.version : `${percent(member.copied)} copied`)],
+    [h(Badge, { tone: toneOf(member) }, member.state), h('small', null, copied === undefined ? member.version : `${percent(copied)} copied`)],
     percent(member.share),
     member.keys === null ? '–' : number(member.keys),
     storage?.engine === 'disk'

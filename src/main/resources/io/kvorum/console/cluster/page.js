@@ -9,6 +9,7 @@ import { Commands } from './commands.js';
 import { markOf, missed, remarks, tolerance, toneOf, verdict } from './health.js';
 import { Members } from './members.js';
 import { Plots } from './plots.js';
+import { Tasks } from './tasks.js';
 
 const EVERY_MS = 2000;
 /** Among more nodes, a line between every two would hide the broken ones. */
@@ -39,6 +40,7 @@ export function ClusterPage() {
     problem ? failure : h(Verdict, { status }),
     h('div', { class: `stack ${problem ? 'outdated' : ''}` },
       status.move && h(Move, { move: status.move }),
+      h(Tasks, { members, colour }),
       h('div', { class: 'columns ring-first' },
         h(Ring, { status, colour }),
         h('div', { class: 'stack' },

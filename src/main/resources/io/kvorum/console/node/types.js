@@ -5,6 +5,18 @@
 /** @typedef {{prefix: string, usedBytes: number, limitBytes: number, full: boolean}} Quota */
 
 /**
+ * @typedef {object} Task
+ * @property {string} kind
+ * @property {number | null} done
+ * @property {number} bytesPerSecond
+ * @property {number | null} secondsLeft
+ * @property {number} idleSeconds
+ * @property {boolean} stalled
+ * @property {boolean} throttled
+ * @property {{id: string, address: string}} [command]
+ */
+
+/**
  * @typedef {object} Member
  * @property {string} id
  * @property {string} address
@@ -24,6 +36,7 @@
  * @property {number | null} epoch
  * @property {string} [accounts]
  * @property {number} [copied]
+ * @property {Task[]} [tasks]
  * @property {{state: string, detail: string | null} | null} [voting]
  * @property {{state: string, detail: string | null} | null} [clock]
  * @property {string[] | null} [unreachable]
