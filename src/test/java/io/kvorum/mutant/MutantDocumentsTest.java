@@ -58,12 +58,14 @@ class MutantDocumentsTest {
                                 && !MoveMutants.ALL.contains(mutant)
                                 && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
+                                && !TaskMutants.ALL.contains(mutant)
                                 && !RetryMutants.ALL.contains(mutant)
                                 && !PurgeMutants.ALL.contains(mutant))
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
+        requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
         requireTable(FOLDER.resolve("retries.md"), RetryMutants.ALL);
         requireTable(FOLDER.resolve("purges.md"), PurgeMutants.ALL);
         requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);

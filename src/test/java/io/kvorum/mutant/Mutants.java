@@ -13,6 +13,7 @@ final class Mutants {
                     MemberMutants.ALL,
                     RepairMutants.ALL,
                     PurgeMutants.ALL,
+                    TaskMutants.ALL,
                     TuningMutants.ALL,
                     PaxosMutants.ALL,
                     AddMutants.ALL,
