@@ -94,6 +94,18 @@ public final class KeyRanges {
         return position == 0 ? NONE : within(new KeyRanges(0, position));
     }
 
+    /** The beginning of these ranges that makes up this share of the ring, or all of them if they are smaller. */
+    public KeyRanges first(double share) {
+        long left = (long) Math.ceil(share * KeyHash.POSITIONS);
+        for (int range = 0; range < count(); range++) {
+            if (end(range) - start(range) >= left) {
+                return before(start(range) + left);
+            }
+            left -= end(range) - start(range);
+        }
+        return this;
+    }
+
     public KeyRanges minus(KeyRanges other) {
         long[] starts = LongStream.concat(Arrays.stream(borders), Arrays.stream(other.borders))
                 .toArray();

@@ -75,6 +75,11 @@ final class RepairMutants {
                     .caughtByTest(
                             TRANSFERS + "source_that_loses_its_disk_after_its_offer_does_not_count",
                             "the disk must be lost between two calls"),
+            Mutant.of("leaver-compared-last", "The members end a transfer before the leaver has been compared.")
+                    .in(PULL, "progress.whenIdle(hasLeft,", "progress.whenIdle(false,")
+                    .caughtByTest(
+                            TRANSFERS + "leaver_is_compared_before_the_members_end_the_transfer",
+                            "only writes with w=1 depend on it"),
             Mutant.of("copy-position-not-saved", "A restarted node has forgotten where its copy was.")
                     .in(
                             "node/state/StartingFiles.java",

@@ -40,10 +40,12 @@ record ClusterDigests(
         if (node.equals(settings.self())) {
             return storage.bucketDigests(request);
         }
+        // A scan that this node cannot match would occupy the peer until it expires.
         return members.membership()
                 .topology()
                 .find(node)
-                .map(member -> peers.ask(member, PeerCalls.BUCKET_DIGESTS, request))
+                .map(member -> storage.requireHeld(request)
+                        .compose(held -> peers.ask(member, PeerCalls.BUCKET_DIGESTS, request)))
                 .orElseGet(() -> Future.failedFuture("Node " + node + " is no longer a member"));
     }
 }

@@ -253,6 +253,11 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
      * their records cannot be fetched and the scan would be wasted.
      */
     Future<BucketDigests> bucketDigests(BucketDigests.Request request) {
+        return requireHeld(request).compose(held -> scanBuckets(request));
+    }
+
+    /** Fails if {@link #bucketDigests} would refuse the request. */
+    Future<Void> requireHeld(BucketDigests.Request request) {
         KeyRanges held = readGate.isConfirmed() ? readGate.held().ranges() : KeyRanges.NONE;
         if (held != null
                 && request.buckets() != null
@@ -260,7 +265,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
             return Future.failedFuture(
                     new KvorumException(FailureCode.UNAVAILABLE, "The node is still copying the requested key ranges"));
         }
-        return scanBuckets(request);
+        return Future.succeededFuture();
     }
 
     /** Computes bucket digests of whatever this node holds. */

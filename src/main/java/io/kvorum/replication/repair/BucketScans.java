@@ -1,5 +1,6 @@
 package io.kvorum.replication.repair;
 
+import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
@@ -24,7 +25,7 @@ public final class BucketScans {
         return own(new Buckets(ranges, KeyHash.POSITIONS)).map(BucketDigests::records);
     }
 
-    /** Stops sending requests. The futures of unfinished scans then never complete. */
+    /** Stops sending requests. The futures of unfinished scans may then never complete. */
     public void stop() {
         stopped = true;
     }
@@ -34,7 +35,18 @@ public final class BucketScans {
     }
 
     Future<BucketDigests> begin(String node, Buckets buckets) {
-        return ports.buckets().ask(node, new BucketDigests.Request(buckets, 0));
+        return begin(node, buckets, 1);
+    }
+
+    /** A node runs only a few scans at once, and giving up here would waste the search so far. */
+    private Future<BucketDigests> begin(String node, Buckets buckets, int attempt) {
+        return ports.buckets().ask(node, new BucketDigests.Request(buckets, 0)).recover(failure -> {
+            if (attempt == ATTEMPTS || !ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
+                return Future.failedFuture(failure);
+            }
+            return Future.<Void>future(later -> ports.scheduler().after(RETRY_MILLIS, later::complete))
+                    .compose(later -> stopped ? Future.failedFuture(failure) : begin(node, buckets, attempt + 1));
+        });
     }
 
     Future<BucketDigests> finish(String node, BucketDigests begun) {

@@ -17,6 +17,9 @@ final class BulkCopy {
     /** Below this share of a store, looking records up costs less than examining all of them. */
     private static final double SPARSE = 1.0 / 16;
 
+    private static final int MAX_PIECES = 16;
+    private static final int MIN_PIECE_RECORDS = 64;
+
     private static final int SAMPLE_RECORDS = 2_000;
     private static final int MIN_SAMPLE_SECTIONS = 16;
 
@@ -34,6 +37,15 @@ final class BulkCopy {
         this.recordsPerRing = Math.max(1, offer.records()) / held.share();
         this.isSparse = isSparse(claim.ranges(), held);
         this.isResumable = offer.inKeyOrder() && !isSparse;
+    }
+
+    /**
+     * The largest share of the ring to copy at once. A copy that is not in key order cannot be resumed, so it goes in
+     * pieces, of which an interruption costs one.
+     */
+    static double maxShare(TransferOffer offer, KeyRanges held) {
+        long pieces = Math.max(1, Math.min(MAX_PIECES, offer.records() / MIN_PIECE_RECORDS));
+        return offer.inKeyOrder() ? 1 : held.share() / pieces;
     }
 
     static boolean isSparse(KeyRanges ranges, KeyRanges held) {

@@ -2,6 +2,7 @@ package io.kvorum.replication.transfer;
 
 import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Member;
+import io.kvorum.port.Scheduler;
 import io.kvorum.replication.repair.BucketScans;
 import io.kvorum.replication.repair.Differences;
 import io.kvorum.ring.KeyRanges;
@@ -18,10 +19,11 @@ import java.util.function.IntConsumer;
  * <ol>
  *   <li>Copy in bulk the ranges that this node has hardly any records of, and that no other source is copying.
  *   <li>When no other source is busy, compare digests, and fetch the ranges in which the source has other records.
+ *       Ranges that this attempt has copied from their first key to their last are left out.
  *   <li>Ask for a second offer, which proves that the digests came from the incarnation and state of the first.
  * </ol>
  *
- * <p>Only the last two steps are needed for safety. A failed attempt loses nothing, because the next one finds the
+ * <p>The first step only saves work. A failed attempt loses nothing, because the next one finds the
  * records that have arrived.
  */
 final class DifferencePull {
@@ -30,7 +32,11 @@ final class DifferencePull {
     /** How long an incomplete source leaves to the others to claim ranges, so that it does not send them first. */
     private static final long INCOMPLETE_WAITS_MILLIS = 1_000;
 
+    /** A member refuses the calls of a node that has left once it has not called that node for a while. */
+    private static final long KEEP_ALIVE_MILLIS = 10_000;
+
     private final Member source;
+    private final boolean hasLeft;
     private final TransferRun.Wanted wanted;
     private final TransferOffer offer;
     private final TransferProgress progress;
@@ -43,16 +49,22 @@ final class DifferencePull {
     /** Gives up the claim or the turn that this pull holds, which it has or has not finished using. */
     private Consumer<Boolean> release = failed -> {};
 
+    private Scheduler.Cancellable keepAlive = () -> {};
+    /** The ranges that the source has sent completely during this attempt, which need no comparison. */
+    private KeyRanges copiedWhole = KeyRanges.NONE;
+
     private boolean stopped;
 
     /** @param whenReceived told the number of records in each page that has reached the disk */
     DifferencePull(
             Member source,
+            boolean hasLeft,
             TransferRun.Wanted wanted,
             TransferOffer offer,
             RangeTransfer.Ports ports,
             IntConsumer whenReceived) {
         this.source = source;
+        this.hasLeft = hasLeft;
         this.wanted = wanted;
         this.offer = offer;
         this.progress = wanted.progress();
@@ -64,20 +76,25 @@ final class DifferencePull {
     /** Yields an empty last page with the source's state, once all its records are on this node's disk. */
     Future<TransferPage> start() {
         if (offer.state() == TransferPage.State.WHOLE) {
-            copyOr(() -> progress.whenIdle(() -> copyOr(this::compare)));
+            copyOrWait();
         } else {
-            ports.scheduler().after(INCOMPLETE_WAITS_MILLIS, () -> progress.whenIdle(this::compare));
+            ports.scheduler().after(INCOMPLETE_WAITS_MILLIS, () -> awaitTurn(this::compare));
         }
         return compared.future()
-                .compose(all -> ports.source().next(source, wanted.request().with(TransferScan.OFFER), null))
+                .compose(all -> askForOffer())
                 .compose(again -> again.offer() != null && offer.isContinuedBy(again.offer())
                         ? Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()))
                         : Future.failedFuture(TransferCursors.outdated()));
     }
 
+    private Future<TransferPage> askForOffer() {
+        return ports.source().next(source, wanted.request().with(TransferScan.OFFER), null);
+    }
+
     /** Stops sending requests. The future of {@link #start} may then never complete. */
     void stop() {
         stopped = true;
+        keepAlive.cancel();
         stopStep.run();
         stopSearch.run();
         release(true);
@@ -94,11 +111,34 @@ final class DifferencePull {
         compared.tryFail(failure);
     }
 
+    private void copyOrWait() {
+        copyOr(() -> awaitTurn(() -> copyOr(this::compare)));
+    }
+
+    /** A node that has left goes first, because the members may end the transfer, and the operator then stops it. */
+    private void awaitTurn(Runnable action) {
+        if (hasLeft && !stopped) {
+            keepAliveLater();
+        }
+        progress.whenIdle(hasLeft, () -> {
+            keepAlive.cancel();
+            action.run();
+        });
+    }
+
+    private void keepAliveLater() {
+        keepAlive = ports.scheduler().after(KEEP_ALIVE_MILLIS, () -> {
+            askForOffer();
+            keepAliveLater();
+        });
+    }
+
     private void copyOr(Runnable otherwise) {
         if (stopped) {
             return;
         }
-        CopyPositions.Position claim = progress.claim(source.id());
+        CopyPositions.Position claim =
+                progress.claim(source.id(), BulkCopy.maxShare(offer, progress.heldBy(source.id())));
         if (claim.ranges().isEmpty()) {
             otherwise.run();
             return;
@@ -114,7 +154,10 @@ final class DifferencePull {
 
     private Future<Void> copy(CopyPositions.Position claim, BulkCopy copy, long present) {
         if (copy.begin(present)) {
-            return fetch(claim.ranges(), copy.scan(), page -> progress.copied(copy.after(page), copy.isResumable()));
+            TransferScan scan = copy.scan();
+            return fetch(claim.ranges(), scan, page -> progress.copied(copy.after(page), copy.isResumable()))
+                    .onSuccess(all ->
+                            copiedWhole = scan.afterKey() == null ? copiedWhole.plus(claim.ranges()) : copiedWhole);
         }
         if (copy.wasFinished()) {
             progress.copied(claim, false);
@@ -126,7 +169,7 @@ final class DifferencePull {
     private void afterCopy() {
         Consumer<Boolean> finished = release;
         release = failed -> {};
-        copyOr(() -> progress.whenIdle(() -> copyOr(this::compare)));
+        copyOrWait();
         finished.accept(false);
     }
 
@@ -136,7 +179,8 @@ final class DifferencePull {
         }
         progress.setComparing(true);
         release = failed -> progress.setComparing(false);
-        Differences search = new Differences(digests, source.id(), wanted.ranges(), Differences.Side.OTHER);
+        Differences search =
+                new Differences(digests, source.id(), wanted.ranges().minus(copiedWhole), Differences.Side.OTHER);
         stopSearch = search::stop;
         continueWith(search);
     }

@@ -72,14 +72,16 @@ final class TransferProgress {
     /**
      * Reserves ranges for a source to copy, until {@link #release}. These are ranges with one saved position if there
      * are any, and none if other sources have claimed all that it holds.
+     *
+     * @param maxShare the largest share of the ring to claim if there is no position
      */
-    CopyPositions.Position claim(String source) {
+    CopyPositions.Position claim(String source, double maxShare) {
         KeyRanges free = unclaimed.within(heldBy(source));
         CopyPositions.Position claim = positions.get().all().stream()
                 .map(saved -> new CopyPositions.Position(saved.ranges().within(free), saved.lastKey(), saved.percent()))
                 .filter(saved -> !saved.ranges().isEmpty())
                 .findFirst()
-                .orElse(new CopyPositions.Position(free, "", 0));
+                .orElse(new CopyPositions.Position(free.first(maxShare), "", 0));
         if (!free.isEmpty()) {
             unclaimed = unclaimed.minus(claim.ranges());
             copies++;
@@ -115,9 +117,15 @@ final class TransferProgress {
     /**
      * Runs the action once no source is being copied or compared. Sources that are compared at the same time would all
      * send what this node lacks.
+     *
+     * @param first whether to go before the others that wait
      */
-    void whenIdle(Runnable action) {
-        waiting.add(action);
+    void whenIdle(boolean first, Runnable action) {
+        if (first) {
+            waiting.addFirst(action);
+        } else {
+            waiting.addLast(action);
+        }
         wake();
     }
 

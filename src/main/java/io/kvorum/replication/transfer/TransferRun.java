@@ -66,6 +66,7 @@ final class TransferRun {
         private int failures;
 
         private int firstPages;
+        private int offers;
         /** Whether the source has delivered all that it has, but is itself still receiving. */
         private boolean receiving;
         /** Whether the source has left, and is asked only if the members cannot stand in for it. */
@@ -236,11 +237,13 @@ final class TransferRun {
             // The source is still receiving. Comparing with it again pays only once it has finished.
             return Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()));
         }
-        pull.differences = new DifferencePull(source, wanted, offer, ports, count -> {
-            records += count;
-            ports.listener().received(count);
-            pull.failures = count > 0 ? 0 : pull.failures;
-        });
+        int earlierAttempts = pull.offers++;
+        pull.differences =
+                new DifferencePull(source, member.apply(source.id()) == null, wanted, offer, ports, count -> {
+                    records += count;
+                    ports.listener().received(count);
+                    pull.failures = count > 0 ? earlierAttempts : pull.failures;
+                });
         return pull.differences.start().onSuccess(last -> pull.fulfilled = offer);
     }
 

@@ -114,6 +114,26 @@ class TransferSchedulesTest {
         assertThat(transferred()).isEqualTo(ofLeaver);
     }
 
+    @Test
+    void leaver_is_compared_before_the_members_end_the_transfer() {
+        found(4, DISK);
+        List<String> ofLeaver = IntStream.range(0, 60)
+                .mapToObj(i -> "lone" + i)
+                .filter(key -> IntStream.of(replicas(key)).noneMatch(replica -> replica == 3))
+                .toList();
+        ofLeaver.forEach(key -> script.plant(key, "v", 4));
+        script.drop(REPAIRS + "|[12]>. transfer");
+        script.hold("3>4 transfer");
+        script.must(1, new CoordinatorMessages.Leave("node4", false));
+        script.until("the copy from a member", () -> transferred() > 0);
+        script.release();
+
+        script.until("the end of the transfer", () -> !script.node(3).process().isReceiving());
+
+        assertThat(ofLeaver).isNotEmpty().allMatch(key -> !script.holders(key, "v", 3)
+                .isEmpty());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"rebuild", "move"})
     void what_only_one_source_holds_arrives(String operation) {
@@ -218,7 +238,7 @@ class TransferSchedulesTest {
 
     @Test
     void source_that_loses_its_disk_after_its_offer_does_not_count() {
-        found(3, MEMORY);
+        found(3, DISK);
         List<String> acknowledged =
                 IntStream.range(0, 20).mapToObj(i -> "pair" + i).toList();
         acknowledged.forEach(key -> script.plant(key, "v", 1, 2));
