@@ -23,8 +23,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 6
-      # A pod that never starts would otherwise hold up all later backups.
-      activeDeadlineSeconds: 21600
+      # No deadline, which a large backup would pass. The command gives up by itself when the cluster stops responding.
       template: {{- include "kvorum.jobPod" (set $job "args" (list "backup" "--dir" "/backups" "--keep" (toString $keep))) | nindent 8 }}
 {{- if not $backup.existingClaim }}
 ---
@@ -53,6 +52,7 @@ spec:
 {{- $_ := unset $job "tokenKey" }}
 {{- $_ := set $job.mount "readOnly" true }}
 # Never runs by itself. `kubectl create job --from` makes a pod of it that only waits, so that `kubectl exec` can fetch or restore a backup.
+# With its args replaced by `restore FILE --resume`, the job restores by itself, and its next pod continues where the last one stopped.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -64,7 +64,15 @@ spec:
   suspend: true
   jobTemplate:
     spec:
-      backoffLimit: 0
-      ttlSecondsAfterFinished: 600
+      backoffLimit: 6
+      podFailurePolicy:
+        rules:
+          - action: Ignore
+            onPodConditions: [{type: DisruptionTarget, status: "True"}]
+          # Another attempt would meet the same file and the same data.
+          - action: FailJob
+            onExitCodes: {operator: In, values: [1, 2, 3, 4]}
+      # A long restore ends while nobody watches, so its log stays for a week.
+      ttlSecondsAfterFinished: 604800
       template: {{- include "kvorum.jobPod" (set $job "args" (list "backups" "sleep" "4h")) | nindent 8 }}
 {{- end }}

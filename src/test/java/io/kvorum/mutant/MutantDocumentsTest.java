@@ -59,6 +59,7 @@ class MutantDocumentsTest {
                                 && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
                                 && !TaskMutants.ALL.contains(mutant)
+                                && !RestoreMutants.ALL.contains(mutant)
                                 && !RetryMutants.ALL.contains(mutant)
                                 && !PurgeMutants.ALL.contains(mutant))
                         .toList());
@@ -66,6 +67,7 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
         requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
+        requireTable(FOLDER.resolve("restores.md"), RestoreMutants.ALL);
         requireTable(FOLDER.resolve("retries.md"), RetryMutants.ALL);
         requireTable(FOLDER.resolve("purges.md"), PurgeMutants.ALL);
         requireTable(FOLDER.resolve("replication.md"), RepairMutants.ALL);

@@ -2,7 +2,7 @@ package io.kvorum.mutant;
 
 import java.util.List;
 
-/** Restores: resuming, the order of a key's writes, and back pressure. */
+/** Long commands: resuming a restore, the order of a key's writes, back pressure, and deadlines. */
 final class RestoreMutants {
     private static final String RUN = "cli/transfer/RestoreRun.java";
     private static final String TEST = "cli.transfer.RestoreRunTest#";
@@ -34,6 +34,9 @@ final class RestoreMutants {
             Mutant.of("restore-outlasts-its-cluster", "A restore succeeds although the nodes came back empty.")
                     .in(RUN, "!target.equals(now)", "false")
                     .caughtByTest(TEST + "nodes_that_return_as_another_cluster_fail_the_restore", WHY),
+            Mutant.of("wait-ignores-progress", "`--wait` gives up after ten minutes although keys are being copied.")
+                    .in("cli/cluster/Waiting.java", "tasks.idleSeconds().ifPresent(limit::progressed);", "")
+                    .caughtByTest("cli.cluster.WaitLimitTest", WHY),
             Mutant.of("lanes-split-a-key", "The writes of one key go to different nodes at the same time.")
                     .in("cli/transfer/Lane.java", "nodes.computeIfAbsent(key, nodeOf)", "nodeOf.apply(key)")
                     .caughtByTest("cli.transfer.LaneTest", WHY),

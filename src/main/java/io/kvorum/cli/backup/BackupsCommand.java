@@ -162,7 +162,8 @@ public final class BackupsCommand {
 
     @Command(
             name = "sleep",
-            description = "Sleep for TIME. Keeps a pod running so that you can access its backups with kubectl exec.",
+            description = "Sleep for TIME. Keeps a pod running so that you can access its backups with kubectl exec."
+                    + " As a container's first process, it then waits for the commands that are still running there.",
             exitCodeList = {"0:the time has elapsed", ExitStatusHelp.USAGE, "143:terminated by SIGTERM"},
             footer = {"%nExample:", "  kvorum backups sleep 1h"})
     public static final class Sleep implements Callable<Integer> {
@@ -176,7 +177,17 @@ public final class BackupsCommand {
         public Integer call() throws InterruptedException {
             TimeUnit.MILLISECONDS.sleep(DurationOption.read(spec.commandLine(), "TIME", time, TimeUnit.SECONDS)
                     .toMillis());
+            // When the first process of a container ends, the kernel kills all others, such as a long restore.
+            while (ProcessHandle.current().pid() == 1
+                    && ProcessHandle.allProcesses().anyMatch(Sleep::isAnotherCommand)) {
+                TimeUnit.SECONDS.sleep(1);
+            }
             return Exit.OK;
+        }
+
+        /** A process that has ended, but has not been reaped, has no command. */
+        private static boolean isAnotherCommand(ProcessHandle process) {
+            return process.pid() != 1 && process.info().command().isPresent();
         }
     }
 }

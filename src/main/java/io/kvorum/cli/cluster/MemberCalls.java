@@ -65,6 +65,11 @@ final class MemberCalls {
         });
     }
 
+    /** None if the status does not arrive in time. */
+    Future<AwaitedTasks> tasks() {
+        return anyServer.clusterStatus().map(AwaitedTasks::in).otherwise(AwaitedTasks.NONE);
+    }
+
     private Future<Settling> withSources(Settling keys) {
         return keys.mayBeBlocked()
                 ? askAll(RawClient::clusterNodes).map(lists -> keys.withSources(lists.values()))

@@ -67,12 +67,12 @@ final class MoveWait {
             String now = state == State.UNHEARD
                     ? "Some nodes have not received it yet or are not responding"
                     : detail(newest.getValue());
-            if (waiting.isOver()) {
+            JsonObject status = state == State.WANTED ? status(members.client(newest.getKey())) : new JsonObject();
+            if (waiting.isOver(AwaitedTasks.in(status))) {
                 throw waiting.overdue("The change was accepted and is still in progress. " + now);
             }
-            String summary = state == State.WANTED && newest.getValue().getValue("next") != null
-                    ? summary(members.client(newest.getKey()))
-                    : null;
+            String summary =
+                    state == State.WANTED && newest.getValue().getValue("next") != null ? summary(status) : null;
             if (summary == null) {
                 String lead = state == State.UNHEARD
                         ? "waiting for the nodes to confirm the change. "
@@ -85,10 +85,14 @@ final class MoveWait {
         }
     }
 
-    /** How far the move is; null when the node does not tell in time, or the move has ended. */
-    private String summary(RawClient node) {
-        JsonObject move = session.await(
-                node.clusterStatus().map(status -> status.getJsonObject("move")).otherwiseEmpty());
+    /** Empty when the node does not tell in time. */
+    private JsonObject status(RawClient node) {
+        return session.await(node.clusterStatus().otherwise(new JsonObject()));
+    }
+
+    /** How far the move is; null when the status shows none. */
+    private static String summary(JsonObject status) {
+        JsonObject move = status.getJsonObject("move");
         return move == null ? null : move.getString("summary");
     }
 

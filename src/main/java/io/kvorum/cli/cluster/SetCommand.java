@@ -212,7 +212,7 @@ public final class SetCommand extends ClientCommand {
                             e.codeText(),
                             "The node runs an older version that cannot change the layout. Upgrade all nodes first");
                 }
-                if (!wait.isWanted() || !mayPass(e) || waiting.isOver()) {
+                if (!wait.isWanted() || !mayPass(e) || waiting.isOver(AwaitedTasks.NONE)) {
                     throw e;
                 }
                 waiting.pause(

@@ -111,6 +111,11 @@ final class Settling {
         return this;
     }
 
+    /** Whether a member may be behind because of a long task. */
+    boolean mayRunTasks() {
+        return behind.containsValue(Stage.RECEIVING) || behind.containsValue(Stage.STARTING);
+    }
+
     /** Whether a member is receiving keys while another one is down. */
     boolean mayBeBlocked() {
         return !down.isEmpty() && behind.containsValue(Stage.RECEIVING);

@@ -5,6 +5,7 @@ import io.kvorum.cli.command.Session;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
+import io.kvorum.runtime.SystemClock;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,8 +15,6 @@ import picocli.CommandLine.Spec;
 
 /** {@code --wait} of the commands that change the members: they end when the next change is safe. */
 public final class WaitOption {
-    private static final int DEFAULT_SECONDS = 600;
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
@@ -27,22 +26,25 @@ public final class WaitOption {
     @Option(
             names = "--wait-seconds",
             paramLabel = "TIME",
-            description = "Timeout for --wait, in seconds or as a duration such as 5m or 1h30m (default "
-                    + DEFAULT_SECONDS + "). On timeout, the command exits with status 5.")
+            description = "Timeout for --wait, in seconds or as a duration such as 5m or 1h30m (default: "
+                    + WaitLimit.IDLE_SECONDS
+                    + " seconds without progress). On timeout, the command exits with status 5.")
     private String seconds;
 
     /** To be called before anything is changed. */
     void check() {
-        if (maxSeconds() < 1) {
+        if (limit().seconds() < 1) {
             throw new ParameterException(command.commandLine(), "--wait-seconds must be at least 1, got " + seconds);
         }
     }
 
-    private long maxSeconds() {
+    private WaitLimit limit() {
         return seconds == null
-                ? DEFAULT_SECONDS
-                : DurationOption.read(command.commandLine(), "--wait-seconds", seconds, TimeUnit.SECONDS)
-                        .toSeconds();
+                ? WaitLimit.withoutProgress(new SystemClock())
+                : WaitLimit.total(
+                        new SystemClock(),
+                        DurationOption.read(command.commandLine(), "--wait-seconds", seconds, TimeUnit.SECONDS)
+                                .toSeconds());
     }
 
     boolean isWanted() {
@@ -51,7 +53,7 @@ public final class WaitOption {
 
     /** Starts the clock. */
     Waiting begin(Console console, Session session) {
-        return new Waiting(console, session, maxSeconds());
+        return new Waiting(console, session, limit());
     }
 
     /**

@@ -20,25 +20,22 @@ final class Waiting implements AutoCloseable {
 
     private final Console console;
     private final Session session;
-    private final long maxSeconds;
-    private final Future<Void> deadline;
-    private Future<Void> reminder;
+    private final WaitLimit limit;
+    private Future<Void> reminder = Future.succeededFuture();
 
     /** How many columns the line of progress takes on the screen. */
     private int width;
 
-    Waiting(Console console, Session session, long maxSeconds) {
+    Waiting(Console console, Session session, WaitLimit limit) {
         this.console = console;
         this.session = session;
-        this.maxSeconds = maxSeconds;
-        this.deadline = session.vertx().timer(maxSeconds, TimeUnit.SECONDS);
-        this.reminder = deadline;
+        this.limit = limit;
     }
 
     /** @param safe what may be done once every member holds its keys */
     void untilSettled(MemberCalls members, DownMembers down, String safe) {
         Settling before = null;
-        Future<Void> lastChance = deadline;
+        Future<Void> lastChance = Future.succeededFuture();
         while (true) {
             Settling now = session.await(members.look(down));
             if (now.isDone()) {
@@ -46,30 +43,34 @@ final class Waiting implements AutoCloseable {
                 return;
             }
             members.requireAccess(now::isSilent);
+            AwaitedTasks tasks = now.mayRunTasks() ? session.await(members.tasks()) : AwaitedTasks.NONE;
+            boolean isOver = isOver(tasks);
             if (now.isStuck() && (before == null || !before.isStuck())) {
                 lastChance = session.vertx()
                         .timer(
-                                Math.min(RESTART_MILLIS, TimeUnit.SECONDS.toMillis(maxSeconds) / 2),
+                                Math.min(RESTART_MILLIS, TimeUnit.SECONDS.toMillis(limit.seconds()) / 2),
                                 TimeUnit.MILLISECONDS);
-            } else if (now.isStuck() && (lastChance.isComplete() || isOver())) {
+            } else if (now.isStuck() && (lastChance.isComplete() || isOver)) {
                 throw new CliException(Exit.UNAVAILABLE, "still_waiting", now.remedy());
             }
-            if (isOver()) {
+            if (isOver) {
                 throw overdue("The change is still being applied: " + now
                         + ". Do not stop a node or make another change yet");
             }
-            pause("waiting: " + now, now.differsFrom(before));
+            pause("waiting: " + now + tasks.clause(), now.differsFrom(before));
             before = now;
         }
     }
 
-    boolean isOver() {
-        return deadline.isComplete();
+    /** Whether to give up, given the tasks that are running now. */
+    boolean isOver(AwaitedTasks tasks) {
+        tasks.idleSeconds().ifPresent(limit::progressed);
+        return limit.isOver();
     }
 
     /** The failure that gives the time that has passed, and then the state. */
     CliException overdue(String state) {
-        return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + maxSeconds + " s. " + state);
+        return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + limit + ". " + state);
     }
 
     /** Tells the state if it is news or has not been told for a while, and rests. */

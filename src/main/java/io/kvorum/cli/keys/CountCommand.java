@@ -5,6 +5,8 @@ import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.Slips;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
+import io.kvorum.client.KvClient;
+import io.kvorum.runtime.SystemClock;
 import io.vertx.core.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +36,10 @@ public final class CountCommand extends ClientCommand {
 
     @Override
     protected void execute() {
-        long count = askKv(client -> client.count(prefix));
+        long count = ask(
+                target().options(console()),
+                (session, options) ->
+                        KeyCount.of(session, KvClient.http(session.vertx(), options), prefix, new SystemClock()));
         console().println(output.json() ? new JsonObject().put("count", count).encodePrettily() : Long.toString(count));
         if (count == 0) {
             Slips.patternHint(prefix).ifPresent(console()::tell);

@@ -14,6 +14,7 @@ import io.kvorum.client.DeleteResult;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.ListOptions;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.SystemClock;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +144,7 @@ public final class DeleteCommand extends ClientCommand {
             } else {
                 ListOptions list = ListOptions.of(all ? "" : prefix).timeout(target().timeout());
                 if (!yes) {
-                    ask(session.await(client.count(list.prefix())));
+                    ask(KeyCount.of(session, client, list.prefix(), new SystemClock()));
                 }
                 KeyPages.each(session, client, list, page -> {
                     deletion.delete(page.entries().stream().map(KeyEntry::key).toList());

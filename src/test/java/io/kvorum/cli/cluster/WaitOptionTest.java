@@ -62,6 +62,21 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
+    void the_wait_shows_how_far_the_slowest_transfer_is() {
+        other.routeInTurn("GET /health", health("node4", 4, true), health("node4", 4, false));
+        JsonArray tasks = JsonArray.of(
+                JsonObject.of("kind", "transfer", "done", 0.9, "idleSeconds", 0),
+                JsonObject.of("kind", "rebuild", "done", 0.625, "secondsLeft", 768, "idleSeconds", 0));
+        node.route(
+                "GET /cluster/status",
+                200,
+                JsonObject.of("nodes", JsonArray.of(JsonObject.of("id", "node4", "tasks", tasks))));
+
+        assertThat(run("cluster", "leave", "node5", "--wait").err())
+                .startsWith("kvorum: waiting: node4 is receiving keys (7 so far); 62.5% done, 12m48s left\n");
+    }
+
+    @Test
     void a_leave_waits_for_a_voter_list_that_changes() {
         other.route("GET /health", 200, health("node4", 4, false));
         node.routeInTurn("GET /cluster/status", voting("changing", "It is elected."), voting("ready", null));
