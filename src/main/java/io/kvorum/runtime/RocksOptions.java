@@ -52,6 +52,16 @@ final class RocksOptions implements AutoCloseable {
     /** Twice the default, so that the index of ten times the memory fits into the cache. */
     private static final int BLOCK_BYTES = 8 << 10;
 
+    /**
+     * A block ends before a row that would overflow it, unless more than this percentage of it is free. A flush puts
+     * all kinds of row into one file, and by default the last index rows would share their block with a large record.
+     * The summary row lies between them, is part of every flush with a record, and fills the one percent.
+     */
+    private static final int MAX_FREE_PERCENT_OF_BLOCK = 99;
+
+    /** The first byte of a key is the kind of its row. */
+    private static final int KIND_BYTES = 1;
+
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int DELETION_WINDOW = 8_192;
 
@@ -101,7 +111,10 @@ final class RocksOptions implements AutoCloseable {
                 .setLevel0StopWritesTrigger(3 * maxLevel0Files())
                 .setSoftPendingCompactionBytesLimit(2 * MAX_COMPACTION_DEBT_BYTES)
                 // A file with two kinds of row would overlap all records before its own, and have them rewritten.
-                .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
+                .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(KIND_BYTES)))
+                // Filters also hold the kinds. Otherwise a scan reads a block of the next kind in each level that
+                // lacks its own, and that may be a large record.
+                .useFixedLengthPrefixExtractor(KIND_BYTES)
                 .setTargetFileSizeBase(Math.min(fileBytes, 2 * bufferBytes))
                 // Every few flushes rewrite the whole first level, so it is no larger than they are.
                 .setMaxBytesForLevelBase(FLUSHES_OF_FIRST_LEVEL * bufferBytes)
@@ -162,6 +175,7 @@ final class RocksOptions implements AutoCloseable {
         return new BlockBasedTableConfig()
                 .setBlockCache(own(new LRUCache(cacheBytes, CACHE_SHARD_BITS, false, INDEX_SHARE_OF_CACHE)))
                 .setBlockSize(BLOCK_BYTES)
+                .setBlockSizeDeviation(MAX_FREE_PERCENT_OF_BLOCK)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)

@@ -21,7 +21,6 @@ final class RocksScan {
     private boolean wantsMore = true;
 
     RocksScan(byte[] from, Table.RowVisitor visitor) {
-
         this.position = from;
         this.visitor = visitor;
     }
@@ -51,8 +50,11 @@ final class RocksScan {
     /** Returns the key at which it gave up after so many markers in a row; null if it did not. */
     private byte[] iterate(RocksDB db, byte[] to, int maxMarkers) throws RocksDBException, IOException {
         try (Slice end = new Slice(to);
-                ReadOptions bounded =
-                        new ReadOptions().setIterateUpperBound(end).setMaxSkippableInternalKeys(maxMarkers);
+                ReadOptions bounded = new ReadOptions()
+                        .setIterateUpperBound(end)
+                        // Skips the files without rows of this kind, unless the scan spans several kinds.
+                        .setAutoPrefixMode(true)
+                        .setMaxSkippableInternalKeys(maxMarkers);
                 RocksIterator iterator = db.newIterator(bounded)) {
             for (iterator.seek(position); iterator.isValid(); iterator.next()) {
                 byte[] key = iterator.key();

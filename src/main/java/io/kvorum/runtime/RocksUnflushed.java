@@ -56,7 +56,8 @@ final class RocksUnflushed {
     /** Returns the present state of every unflushed row, as a batch that the caller closes. */
     WriteBatch copy(RocksDB db) throws RocksDBException {
         WriteBatch batch = new WriteBatch();
-        try (ReadOptions buffers = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
+        try (ReadOptions buffers =
+                        new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER).setTotalOrderSeek(true);
                 RocksIterator rows = db.newIterator(buffers)) {
             for (Iterator<byte[]> keys = deleted.iterator(); keys.hasNext(); ) {
                 byte[] key = keys.next();

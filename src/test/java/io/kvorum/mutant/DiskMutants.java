@@ -8,6 +8,7 @@ final class DiskMutants {
     private static final String CAPACITY = "storage/engine/Capacity.java";
     private static final String STORE = "storage/disk/DiskStore.java";
     private static final String TEST = "storage.engine.DiskEngineTest#";
+    private static final String INDEX_SCANS = "runtime.RocksTableTest#scans_of_index_rows_read_no_large_record";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
@@ -37,6 +38,19 @@ final class DiskMutants {
                     .caughtByTest(
                             TEST + "a_table_that_is_behind_refuses_a_write_before_the_log_has_it",
                             "a simulated table never stalls"),
+            Mutant.of(
+                            "table-index-shares-a-block",
+                            "The last index rows of a flush share their block with a large record.")
+                    .in("runtime/RocksOptions.java", ".setBlockSizeDeviation(MAX_FREE_PERCENT_OF_BLOCK)", "")
+                    .caughtByTest(INDEX_SCANS, "RocksDB is not simulated"),
+            Mutant.of("table-scan-seeks-in-records", "A scan of index rows reads files that hold only records.")
+                    .in("runtime/RocksOptions.java", ".useFixedLengthPrefixExtractor(KIND_BYTES)", "")
+                    .caughtByTest(INDEX_SCANS, "RocksDB is not simulated"),
+            Mutant.of("table-compacts-during-deletes", "A wave of deletes rewrites the table at every 5%.")
+                    .in("storage/space/FullCompactions.java", "isInWave && waitedNanos", "false && waitedNanos")
+                    .caughtByTest(
+                            "storage.space.FullCompactionsTest#deleting_half_with_pauses_rewrites_the_table_once",
+                            "simulated tables are too small to be compacted"),
             Mutant.of("table-hides-refused-rows", "Reads miss acknowledged records for which the table had no room.")
                     .in(
                             "storage/disk/OverlayTable.java",

@@ -11,8 +11,10 @@ import io.kvorum.port.Tables;
 import io.kvorum.storage.disk.DiskStore;
 import io.kvorum.storage.disk.StoreContract;
 import io.kvorum.storage.disk.TableCopy;
+import io.kvorum.storage.table.Expired;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.Selection;
 import io.kvorum.testing.Futures;
 import io.kvorum.testing.InlineBackground;
 import io.kvorum.testing.TableContract;
@@ -21,13 +23,16 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -243,6 +248,60 @@ class RocksTableTest extends TableContract {
 
         assertThat(copied).hasSizeBetween(RECORDS - 40, RECORDS - 1);
         assertThat(damage).filteredOn(what -> what.startsWith("key ")).hasSize(RECORDS - copied.size());
+    }
+
+    /** Damages each block with a value that begins with this text, so that reading it fails. */
+    private void damageValues(String beginning) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(Tables.name(1)))) {
+            for (Path file : files.toList()) {
+                String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+                Files.writeString(
+                        file,
+                        content.replace(beginning, beginning.toLowerCase(Locale.ROOT)),
+                        StandardCharsets.ISO_8859_1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scans_of_index_rows_read_no_large_record(boolean compacted) throws IOException {
+        String actor = "n@5f0c2a9be1d34c77";
+        DiskStore store = DiskStore.create(1, restart().create(1), actor, new InlineBackground());
+        store.useLevel(6);
+        Random random = new Random(1);
+        byte[] noise = new byte[20_000];
+        List<String> keys = List.of("k1", "k2", "k3");
+        for (String key : keys) {
+            random.nextBytes(noise);
+            store.put(
+                    Versions.first(key, actor, 1, "VALUE" + Base64.getEncoder().encodeToString(noise)));
+            store.table().flush();
+        }
+        if (compacted) {
+            store.table().compact();
+        }
+        close();
+        damageValues("VALUE");
+
+        DiskStore damaged = DiskStore.open(1, restart().open(1), actor, new InlineBackground(), 0);
+
+        assertThat(damaged.list("k", null, null, 10, 1_000, 9).get().keys())
+                .map(ListedKey::key)
+                .isEqualTo(keys);
+        assertThat(damaged.list("z", null, null, 10, 1_000, 9).get().keys()).isEmpty();
+        List<Long> hashes = new ArrayList<>();
+        damaged.walk(Selection.ALL).nextHashes((position, hash) -> hashes.add(hash));
+        assertThat(hashes).hasSameSizeAs(keys);
+        for (Expired kind : Expired.values()) {
+            assertThat(damaged.expired(kind, null, 9, key -> true, record -> false))
+                    .isNull();
+        }
+        assertThat(damaged.walk(new Selection(key -> true, true, 0)).next(9, record -> false))
+                .isFalse();
+        for (String key : keys) {
+            assertThatThrownBy(() -> damaged.get(key)).hasCauseInstanceOf(DamagedTableException.class);
+        }
     }
 
     @ParameterizedTest
