@@ -88,5 +88,10 @@ public interface Table {
         default boolean skipped(byte[] key) {
             return true;
         }
+
+        /** False if the rows will not be read again soon, so that they should not push others out of the cache. */
+        default boolean fillsCache() {
+            return true;
+        }
     }
 }

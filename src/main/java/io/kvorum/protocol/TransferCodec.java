@@ -8,6 +8,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
@@ -212,19 +213,21 @@ public final class TransferCodec {
         List<Record> records = new ArrayList<>();
         int from = 0;
         int last = -1;
-        for (int i = 0; i < body.length; i++) {
-            if (body[i] == '\n') {
-                if (last >= 0) {
-                    records.add(RecordCodec.decode(Arrays.copyOfRange(body, last, from - 1)));
-                }
-                last = from;
-                from = i + 1;
+        for (int end = lineEnd(body, 0); end < body.length; end = lineEnd(body, from)) {
+            if (last >= 0) {
+                records.add(RecordCodec.decode(Arrays.copyOfRange(body, last, from - 1)));
             }
+            last = from;
+            from = end + 1;
         }
         if (last < 0 || from != body.length) {
             throw MalformedRecordException.content("the body is truncated");
         }
         return lastLine(records, Arrays.copyOfRange(body, last, from - 1));
+    }
+
+    private static int lineEnd(byte[] body, int from) {
+        return ByteScan.indexOf(body, from, body.length, (byte) '\n');
     }
 
     private static TransferPage lastLine(List<Record> records, byte[] line) throws MalformedRecordException {

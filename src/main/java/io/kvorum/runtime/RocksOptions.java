@@ -16,6 +16,8 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptionsInterface;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
@@ -74,6 +76,8 @@ final class RocksOptions implements AutoCloseable {
     final Options database;
     /** Kvorum's log has made the rows durable already. */
     final WriteOptions unlogged = own(new WriteOptions()).setDisableWAL(true);
+
+    final ReadOptions cacheOnly = own(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
 
     final FlushOptions waiting = own(new FlushOptions()).setWaitForFlush(true);
 

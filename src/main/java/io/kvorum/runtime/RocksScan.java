@@ -54,6 +54,7 @@ final class RocksScan {
                         .setIterateUpperBound(end)
                         // Skips the files without rows of this kind, unless the scan spans several kinds.
                         .setAutoPrefixMode(true)
+                        .setFillCache(visitor.fillsCache())
                         .setMaxSkippableInternalKeys(maxMarkers);
                 RocksIterator iterator = db.newIterator(bounded)) {
             for (iterator.seek(position); iterator.isValid(); iterator.next()) {

@@ -73,6 +73,8 @@ final class RocksTable implements Table {
     private boolean closed;
     private long unsampledBytes;
     private volatile boolean behind;
+    /** Whether {@link #getIfCached} last found no row, as it does for each key of a load. */
+    private volatile boolean lastWasAbsent;
 
     private interface Call<T> {
         T call() throws RocksDBException, IOException;
@@ -244,15 +246,31 @@ final class RocksTable implements Table {
 
     @Override
     public byte[] getIfCached(byte[] key) throws IOException {
-        // A get from the cache alone would report a miss by an exception, which costs as much as the read.
-        return call(() -> {
-            Holder<byte[]> value = new Holder<>();
-            if (!db.keyMayExist(key, value)) {
-                // It says no after an error too, and damage must not pass for a missing row.
-                return db.get(key);
+        byte[] value = call(() -> lastWasAbsent ? getExpectingNone(key) : getExpectingRow(key));
+        lastWasAbsent = value == null;
+        return value != null && value.length == 0 ? NOT_CACHED : value;
+    }
+
+    /** Probes the filters once, but reports a miss of the cache by an exception, which costs as much as the read. */
+    private byte[] getExpectingNone(byte[] key) throws RocksDBException {
+        try {
+            return db.get(options.cacheOnly, key);
+        } catch (RocksDBException e) {
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                throw e;
             }
-            return value.getValue() == null || value.getValue().length == 0 ? NOT_CACHED : value.getValue();
-        });
+            return NOT_CACHED;
+        }
+    }
+
+    /** Throws no exception for a miss of the cache, but probes the filters twice for a missing row. */
+    private byte[] getExpectingRow(byte[] key) throws RocksDBException {
+        Holder<byte[]> value = new Holder<>();
+        if (!db.keyMayExist(key, value)) {
+            // It says no after an error too, and damage must not pass for a missing row.
+            return db.get(key);
+        }
+        return value.getValue() == null ? NOT_CACHED : value.getValue();
     }
 
     @Override
@@ -297,8 +315,11 @@ final class RocksTable implements Table {
     }
 
     private long write(List<Row> rows) throws RocksDBException {
+        // A write buffer inserts a row quickly if it is near the previous one. Changes of one row keep their order.
+        List<Row> sorted = new ArrayList<>(rows);
+        sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
         try (WriteBatch batch = new WriteBatch()) {
-            for (Row row : rows) {
+            for (Row row : sorted) {
                 if (row.value() == null) {
                     batch.delete(row.key());
                 } else {

@@ -29,10 +29,20 @@ final class DiskMutants {
                             TEST + "a_table_that_is_ahead_of_an_unsynced_log_keeps_its_newer_records",
                             "simulated nodes sync each commit"),
             Mutant.of("table-prefetch-outlives-a-write", "A prefetched record replaces a newer one in the cache.")
-                    .in("storage/disk/RecordCache.java", "reads.remove(key);", "")
+                    .in("storage/disk/RecordCache.java", "reads.remove(key);\n        byte[] line =", "byte[] line =")
                     .caughtByTest(
                             "storage.disk.RecordCacheTest#a_prefetch_does_not_undo_a_change_that_overtook_it",
                             "a commit rarely lands during a read of its key"),
+            Mutant.of("table-slice-outlives-a-write", "A scan shows a prefetched slice in which a record has changed.")
+                    .in(STORE, "slices.changing(key);", "")
+                    .caughtByTest(
+                            "storage.disk.RecordCacheTest#a_prefetched_slice_shows_the_changes_that_overtook_it",
+                            "a commit rarely lands during a read of its slice"),
+            Mutant.of("table-short-scan-finds-no-record", "A scan for ascending keys that gives up takes the other keys for new ones.")
+                    .in("storage/disk/KeyRun.java", "this) == null)", "this) == null || true)")
+                    .caughtByTest(
+                            "storage.disk.RecordCacheTest#ascending_keys_get_their_own_records_however_far_apart_they_are",
+                            "simulated batches are too small for a scan"),
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
                     .in("storage/space/TableGuard.java", "if (store.table().isBehind())", "if (false)")
                     .caughtByTest(

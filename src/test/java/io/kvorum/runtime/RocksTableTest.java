@@ -188,8 +188,11 @@ class RocksTableTest extends TableContract {
         Table table = restart().open(1);
         byte[] row = {'r', 'k', '7'};
 
+        assertThat(table.getIfCached(new byte[] {'z'})).isNull();
         assertThat(table.getIfCached(row)).isSameAs(Table.NOT_CACHED);
         assertThat(table.get(row)).isNotNull();
+        assertThat(table.getIfCached(new byte[] {'z'})).isNull();
+        assertThat(table.getIfCached(row)).isEqualTo(table.get(row));
         assertThat(table.getIfCached(row)).isEqualTo(table.get(row));
         assertThat(table.isBehind()).isFalse();
     }
@@ -206,8 +209,12 @@ class RocksTableTest extends TableContract {
         table.apply(List.of(new Table.Row(replaced, new byte[1]), new Table.Row(removed, null)));
         table.flush();
 
-        assertThat(table.getIfCached(replaced)).isSameAs(Table.NOT_CACHED);
-        assertThat(table.getIfCached(removed)).isSameAs(Table.NOT_CACHED);
+        for (byte[] row : List.of(replaced, removed)) {
+            assertThat(table.getIfCached(row)).isSameAs(Table.NOT_CACHED);
+            // After a missing row, the table asks RocksDB in another way.
+            assertThat(table.getIfCached(new byte[] {'z'})).isNull();
+            assertThat(table.getIfCached(row)).isSameAs(Table.NOT_CACHED);
+        }
     }
 
     @Test

@@ -34,6 +34,8 @@ public final class SimTable implements Table {
     private boolean isBehind;
     private long rowsRead;
     private int compactions;
+    /** A few records, so that a few keys are enough for hits and misses. */
+    private long heapCacheBytes = 1_024;
 
     /** Faults that come and go. */
     public enum Fault {
@@ -53,6 +55,10 @@ public final class SimTable implements Table {
     /** Decides in place of chance whether a row is in the cache. */
     public void cacheIf(BooleanSupplier decision) {
         isCached = decision;
+    }
+
+    public void cacheBytes(long bytes) {
+        heapCacheBytes = bytes;
     }
 
     void load() throws IOException {
@@ -123,10 +129,9 @@ public final class SimTable implements Table {
         return isCached.getAsBoolean() ? read(key) : NOT_CACHED;
     }
 
-    /** A few records, so that a few keys are enough for hits and misses. */
     @Override
     public long heapCacheBytes() {
-        return 1_024;
+        return heapCacheBytes;
     }
 
     @Override

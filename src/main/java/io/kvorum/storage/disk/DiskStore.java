@@ -47,6 +47,9 @@ public final class DiskStore implements Store {
     /** Keeps a slice of the index upgrade to a few milliseconds, because requests wait for it. */
     private static final int UPGRADED_ROWS_AT_ONCE = 1_024;
 
+    /** A batch that adds this many keys is a bulk load, whose records would only push others out of the cache. */
+    private static final int MIN_NEW_KEYS_OF_LOAD = 256;
+
     private final long number;
     private final OverlayTable table;
     private final Summary summary;
@@ -54,6 +57,7 @@ public final class DiskStore implements Store {
     private final TableDigests digests = new TableDigests();
     private final RecordCache cache;
     private final TablePrefetcher prefetcher;
+    private final PrefetchedSlices slices;
     private Function<IOException, RuntimeException> failed = UncheckedIOException::new;
     private long removedBytes;
 
@@ -72,6 +76,7 @@ public final class DiskStore implements Store {
         this.summary = summary;
         this.cache = new RecordCache(table.heapCacheBytes());
         this.prefetcher = new TablePrefetcher(this.table, cache, digests, summary.prefixes(), readers);
+        this.slices = new PrefetchedSlices(this.table, readers);
     }
 
     /**
@@ -155,6 +160,7 @@ public final class DiskStore implements Store {
 
     @Override
     public void putAll(List<Record> records) {
+        long recordsBefore = summary.records();
         Map<String, Record> latest = new HashMap<>();
         List<Table.Row> batch = new ArrayList<>();
         for (Record record : records) {
@@ -162,7 +168,11 @@ public final class DiskStore implements Store {
             change(record.key(), inBatch != null ? inBatch : get(record.key()), record, batch);
         }
         apply(batch);
-        records.forEach(record -> cache.put(record.key(), record.line()));
+        if (summary.records() - recordsBefore >= MIN_NEW_KEYS_OF_LOAD) {
+            records.forEach(record -> cache.forget(record.key()));
+        } else {
+            records.forEach(record -> cache.put(record.key(), record.line()));
+        }
     }
 
     /**
@@ -198,6 +208,7 @@ public final class DiskStore implements Store {
     private void change(String key, Record before, Record after, List<Table.Row> batch) {
         long hash = hashOfDots(after);
         Rows.change(IndexFormat.of(upgradeCursor), key, before, after, hash, batch);
+        slices.changing(key);
         summary.changing(before, after);
         summary.prefixes().changing(key, before, after);
         digests.changing(key, hashOfDots(before) ^ hash);
@@ -265,11 +276,14 @@ public final class DiskStore implements Store {
     @Override
     public String expired(
             Expired kind, String cursor, long untilMillis, Predicate<String> wanted, Predicate<StoredRecord> action) {
-        return call(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, decoding(action)));
+        return call(() -> new Slice(table).expired(kind, cursor, untilMillis, wanted, holding(action)));
     }
 
-    private Slice.Lines decoding(Predicate<StoredRecord> action) {
-        return (key, line) -> action.test(new Held(Rows.decode(key, line)));
+    private Slice.Lines holding(Predicate<StoredRecord> action) {
+        return (key, line) -> {
+            Rows.verify(line);
+            return action.test(new Held(key, line));
+        };
     }
 
     @Override
@@ -300,15 +314,19 @@ public final class DiskStore implements Store {
 
             @Override
             public boolean next(long nowMillis, Predicate<StoredRecord> action) {
-                Slice.Lines lines = decoding(record -> !selection.includes(record, nowMillis) || action.test(record));
-                cursor = call(() -> new Slice(table).selected(selection, cursor, lines));
+                Slice.Lines lines = holding(record -> !selection.includes(record, nowMillis) || action.test(record));
+                cursor = call(() -> slices.selected(selection, cursor, lines));
                 return cursor != null;
             }
 
             @Override
             public void prefetch(Runnable then) {
                 byte[] from = cursor;
-                prefetcher.run(() -> new Slice(table).selected(selection, from, Slice.Lines.IGNORED), then);
+                if (Slice.isInKeyOrder(selection)) {
+                    slices.prefetch(selection, from, then);
+                } else {
+                    prefetcher.run(() -> new Slice(table).selected(selection, from, Slice.Lines.IGNORED), then);
+                }
             }
 
             @Override
@@ -476,45 +494,57 @@ public final class DiskStore implements Store {
         }
     }
 
+    /** Decodes its line on first use, because a transfer only passes the line on. */
     private final class Held implements StoredRecord {
-        private final Record record;
+        private final String key;
+        private final byte[] line;
+        private Record record;
+
+        Held(String key, byte[] line) {
+            this.key = key;
+            this.line = line;
+        }
 
         Held(Record record) {
+            this(record.key(), record.line());
             this.record = record;
         }
 
         @Override
         public String key() {
-            return record.key();
+            return key;
         }
 
         @Override
         public byte[] line() {
-            return record.line();
+            return line;
         }
 
         @Override
         public int length() {
-            return record.line().length;
+            return line.length;
         }
 
         @Override
         public boolean hasValueAt(long millis) {
-            return !record.versioned().shownAt(millis).values().isEmpty();
+            return !record().versioned().shownAt(millis).values().isEmpty();
         }
 
         @Override
         public HybridTimestamp timestamp() {
-            return record.versioned().maxTimestamp();
+            return record().versioned().maxTimestamp();
         }
 
         @Override
         public RecordDigest digest() {
-            return packer.digest(pack(record));
+            return packer.digest(pack(record()));
         }
 
         @Override
         public Record record() {
+            if (record == null) {
+                record = call(() -> Rows.decode(key, line));
+            }
             return record;
         }
     }

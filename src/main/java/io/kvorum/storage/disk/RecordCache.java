@@ -56,6 +56,13 @@ final class RecordCache {
         }
     }
 
+    /** Notes that a key has changed, without giving it the place of a key that is in use. */
+    void forget(String key) {
+        reads.remove(key);
+        byte[] former = lines.remove(key);
+        bytes -= former == null ? 0 : weight(key, former);
+    }
+
     /**
      * Registers a read that another thread is about to make.
      *

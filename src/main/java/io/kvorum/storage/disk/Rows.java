@@ -1,5 +1,6 @@
 package io.kvorum.storage.disk;
 
+import io.kvorum.json.fast.Checksum;
 import io.kvorum.port.DamagedTableException;
 import io.kvorum.port.Table;
 import io.kvorum.ring.KeyHash;
@@ -198,6 +199,14 @@ final class Rows {
     private static void addTimed(byte kind, long millis, String key, List<byte[]> rows) {
         if (millis != Expiry.NEVER_MILLIS) {
             rows.add(join(time(kind, millis), key));
+        }
+    }
+
+    /** Checks a record row that may be passed on without being decoded. */
+    static void verify(byte[] line) throws DamagedTableException {
+        if (!Checksum.matches(line, 0, line.length)) {
+            throw new DamagedTableException(
+                    "a record cannot be read: checksum mismatch in a " + line.length + "-byte record", null);
         }
     }
 

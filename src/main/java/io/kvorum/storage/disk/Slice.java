@@ -24,6 +24,7 @@ final class Slice {
     private static final int ROWS_PER_SEEK = 16;
 
     private final Table table;
+    private final boolean fillsCache;
     private int rows;
     private long bytes;
 
@@ -37,7 +38,22 @@ final class Slice {
     }
 
     Slice(Table table) {
+        this(table, true);
+    }
+
+    private Slice(Table table, boolean fillsCache) {
         this.table = table;
+        this.fillsCache = fillsCache;
+    }
+
+    /** Returns a slice whose rows are not read again. */
+    static Slice uncached(Table table) {
+        return new Slice(table, false);
+    }
+
+    /** Whether {@link #selected} scans the record rows, and no index. */
+    static boolean isInKeyOrder(Selection selection) {
+        return !selection.reservedOnly() && selection.deletedBefore() == 0 && !(selection.keys() instanceof RangeKeys);
     }
 
     boolean hasRoom() {
@@ -59,6 +75,11 @@ final class Slice {
             public boolean skipped(byte[] row) {
                 rows += MARKERS_PER_REPORT;
                 return hasRoom();
+            }
+
+            @Override
+            public boolean fillsCache() {
+                return fillsCache;
             }
         });
     }

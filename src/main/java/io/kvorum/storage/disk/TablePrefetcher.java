@@ -23,6 +23,8 @@ final class TablePrefetcher implements Prefetcher {
 
     private static final int KEYS_PER_READ_AHEAD = 32;
     private static final int MAX_RETURNED_BYTES = 256 << 10;
+    /** As much as all readers together may return for a batch. */
+    private static final int MAX_SCANNED_BYTES = MAX_READERS * MAX_RETURNED_BYTES;
     /**
      * Missing the table's cache adds an eighth to the cost of a cold read. After this many misses in a row, only one
      * key in this many tries that cache.
@@ -48,9 +50,32 @@ final class TablePrefetcher implements Prefetcher {
         readers.run(reads, ignored -> then.run(), failure -> then.run());
     }
 
-    /** Recently used keys never queue for the readers, which may all be waiting for the disk. */
     @Override
     public void keys(Collection<String> keys, Runnable then) {
+        List<List<String>> runs = keys.size() < KeyRun.MIN_KEYS
+                ? List.of()
+                : KeyRun.among(keys.stream().filter(key -> !cache.contains(key)).toList());
+        if (runs.isEmpty()) {
+            lookUp(keys, then);
+            return;
+        }
+        Runnable afterRun = afterAll(runs.size(), () -> lookUp(keys, then));
+        for (List<String> run : runs) {
+            load(run, () -> new KeyRun(run, MAX_SCANNED_BYTES / runs.size()).read(table), afterRun);
+        }
+    }
+
+    private static Runnable afterAll(int parts, Runnable then) {
+        int[] unfinished = {parts};
+        return () -> {
+            if (--unfinished[0] == 0) {
+                then.run();
+            }
+        };
+    }
+
+    /** Recently used keys never queue for the readers, which may all be waiting for the disk. */
+    private void lookUp(Collection<String> keys, Runnable then) {
         List<String> cold = new ArrayList<>();
         for (String key : keys) {
             if (!cache.contains(key) && !takeIfCached(key)) {
@@ -62,13 +87,10 @@ final class TablePrefetcher implements Prefetcher {
             return;
         }
         int parts = Math.min(MAX_READERS, cold.size());
-        int[] unfinished = {parts};
+        Runnable afterPart = afterAll(parts, then);
         for (int i = 0; i < parts; i++) {
-            load(cold.subList(i * cold.size() / parts, (i + 1) * cold.size() / parts), () -> {
-                if (--unfinished[0] == 0) {
-                    then.run();
-                }
-            });
+            List<String> part = cold.subList(i * cold.size() / parts, (i + 1) * cold.size() / parts);
+            load(part, () -> read(part, MAX_RETURNED_BYTES), afterPart);
         }
     }
 
@@ -89,7 +111,8 @@ final class TablePrefetcher implements Prefetcher {
         }
     }
 
-    private void load(List<String> keys, Runnable then) {
+    /** Caches the lines that a reader returns for the leading keys. */
+    private void load(List<String> keys, Background.Work<List<byte[]>> lines, Runnable then) {
         Object read = new Object();
         keys.forEach(key -> cache.beginRead(key, read));
         Consumer<List<byte[]>> take = found -> {
@@ -100,7 +123,7 @@ final class TablePrefetcher implements Prefetcher {
             }
             then.run();
         };
-        readers.run(() -> read(keys, MAX_RETURNED_BYTES), take, failure -> take.accept(List.of()));
+        readers.run(lines, take, failure -> take.accept(List.of()));
     }
 
     /**

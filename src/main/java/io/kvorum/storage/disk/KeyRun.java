@@ -1,0 +1,100 @@
+package io.kvorum.storage.disk;
+
+import io.kvorum.json.fast.Utf8;
+import io.kvorum.port.Table;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Ascending keys whose record lines one scan reads. Transfers, restores and deletes of a prefix come in key order, and
+ * a scan learns with one seek that a whole page of keys is new, where lookups would probe every file's filter for each
+ * key. Read once, on any thread.
+ */
+final class KeyRun implements Table.RowVisitor {
+    /** A seek reads a block of each file in level 0, so fewer keys are cheaper to look up. */
+    static final int MIN_KEYS = 32;
+
+    /** Passing this many rows costs about as much as a lookup. */
+    private static final int ROWS_PER_KEY = 4;
+
+    private static final int FIRST_ROWS = 16;
+
+    private final List<String> keys;
+    private final long maxBytes;
+    private final List<byte[]> lines = new ArrayList<>();
+    private long bytes;
+    private long rowsLeft = FIRST_ROWS;
+    /** The row of the first key that the scan has not passed. */
+    private byte[] wanted;
+
+    /** @param maxBytes the scan ends once the lines are longer than this in all */
+    KeyRun(List<String> keys, long maxBytes) {
+        this.keys = keys;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns the stretches of at least {@link #MIN_KEYS} ascending keys. */
+    static List<List<String>> among(List<String> keys) {
+        List<List<String>> runs = new ArrayList<>();
+        int from = 0;
+        for (int to = 1; to <= keys.size(); to++) {
+            if (to == keys.size() || Utf8.compare(keys.get(to - 1), keys.get(to)) >= 0) {
+                if (to - from >= MIN_KEYS) {
+                    runs.add(keys.subList(from, to));
+                }
+                from = to;
+            }
+        }
+        return runs;
+    }
+
+    /**
+     * Returns the lines of the leading keys, with null for a key without a record. It leaves out the other keys if too
+     * many rows lie between them.
+     */
+    List<byte[]> read(Table table) throws IOException {
+        wanted = Rows.record(keys.get(0));
+        if (table.scan(wanted, Table.after(Rows.record(keys.get(keys.size() - 1))), this) == null) {
+            while (lines.size() < keys.size()) {
+                lines.add(null);
+            }
+        }
+        return lines;
+    }
+
+    @Override
+    public boolean visit(byte[] row, byte[] line) {
+        while (Arrays.compareUnsigned(wanted, row) < 0) {
+            take(null);
+        }
+        if (Arrays.equals(wanted, row)) {
+            take(line);
+        }
+        return --rowsLeft > 0 && bytes <= maxBytes;
+    }
+
+    @Override
+    public boolean skipped(byte[] row) {
+        while (Arrays.compareUnsigned(wanted, row) < 0) {
+            take(null);
+        }
+        rowsLeft -= MARKERS_PER_REPORT;
+        return rowsLeft > 0;
+    }
+
+    private void take(byte[] lineOrNull) {
+        lines.add(lineOrNull);
+        bytes += lineOrNull == null ? 0 : lineOrNull.length;
+        rowsLeft += ROWS_PER_KEY;
+        if (lines.size() < keys.size()) {
+            wanted = Rows.record(keys.get(lines.size()));
+        }
+    }
+
+    @Override
+    public boolean fillsCache() {
+        return false;
+    }
+}
