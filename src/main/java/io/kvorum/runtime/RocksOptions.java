@@ -46,6 +46,8 @@ final class RocksOptions implements AutoCloseable {
 
     private static final long MAX_FILE_BYTES = 64L << 20;
     private static final int BUFFER_PART_OF_BUDGET = 10;
+    /** The batches that are already under way when the table begins to lag could fill a smaller buffer. */
+    private static final long MIN_BUFFER_BYTES_FOR_BURST = 8L << 20;
     /** Few shards, because a row that is larger than its shard cannot be prefetched. */
     private static final int CACHE_SHARD_BITS = 2;
 
@@ -148,6 +150,11 @@ final class RocksOptions implements AutoCloseable {
     /** Background batches slow down from here on. */
     int laggingLevel0Files() {
         return level0Files + LEVEL0_BACKLOG_FILES / 2;
+    }
+
+    /** Likewise, the number of write buffers that wait for their flush. */
+    int laggingBuffers() {
+        return bufferBytes < MIN_BUFFER_BYTES_FOR_BURST ? 1 : WRITE_BUFFERS / 2;
     }
 
     /**

@@ -394,9 +394,10 @@ final class RocksTable implements Table {
     @Override
     public boolean isLagging() {
         try {
-            return property("num-immutable-mem-table") >= RocksOptions.WRITE_BUFFERS / 2
+            boolean lags = property("num-immutable-mem-table") >= options.laggingBuffers()
                     || property("num-files-at-level0") >= options.laggingLevel0Files()
                     || property("estimate-pending-compaction-bytes") >= RocksOptions.MAX_COMPACTION_DEBT_BYTES / 2;
+            return lags && !hasStopped();
         } catch (IOException e) {
             // The next batch reports what is wrong.
             return false;

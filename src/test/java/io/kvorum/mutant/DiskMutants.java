@@ -43,6 +43,14 @@ final class DiskMutants {
                     .caughtByTest(
                             "storage.disk.RecordCacheTest#ascending_keys_get_their_own_records_however_far_apart_they_are",
                             "simulated batches are too small for a scan"),
+            Mutant.of("table-lags-and-takes-pages", "A transfer goes on until the table refuses the writes of clients.")
+                    .in(
+                            "node/storage/StorageService.java",
+                            "BulkThrottle(engine.capacity()::isLagging",
+                            "BulkThrottle(() -> false")
+                    .caughtByTest(
+                            "node.storage.BulkThrottleTest#a_long_lag_refuses_pages_but_not_the_writes_of_clients",
+                            "a simulated table never stalls"),
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
                     .in("storage/space/TableGuard.java", "if (store.table().isBehind())", "if (false)")
                     .caughtByTest(

@@ -32,6 +32,7 @@ public final class SimTable implements Table {
     private Predicate<byte[]> damaged = key -> false;
     private boolean isFull;
     private boolean isBehind;
+    private boolean isLagging;
     private long rowsRead;
     private int compactions;
     /** A few records, so that a few keys are enough for hits and misses. */
@@ -102,6 +103,10 @@ public final class SimTable implements Table {
 
     public void setBehind(boolean behind) {
         isBehind = behind;
+    }
+
+    public void setLagging(boolean lagging) {
+        isLagging = lagging;
     }
 
     public long rowsRead() {
@@ -194,6 +199,6 @@ public final class SimTable implements Table {
 
     @Override
     public boolean isLagging() {
-        return isBehind;
+        return isLagging || isBehind;
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.node.storage;
 
 import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -34,6 +36,8 @@ public final class StorageQueue {
     private final long maxWaitMillis;
     /** The heap held by requests that have no response yet. */
     private final AtomicLong bytes = new AtomicLong();
+    /** The number of pages of transfers among those requests. */
+    private final AtomicInteger pages = new AtomicInteger();
     /** The latest waiting request for each key. Used on the store's thread. */
     private final Map<String, Waiting> lastOfKey = new HashMap<>();
 
@@ -82,14 +86,23 @@ public final class StorageQueue {
     public Future<?> handle(BusMessage<?> message) {
         StorageDemand demand = StorageDemand.of(message);
         long held = bytes.get();
-        if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > maxBytes) {
+        // Pages from many sources must leave room for clients.
+        long limit = isPage(message) && pages.get() > 0 ? maxBytes / 2 : maxBytes;
+        if (demand.bytes() > 0 && held > 0 && held + demand.bytes() > limit) {
             return Future.failedFuture(overloaded("The request was rejected because the storage queue is full (" + held
-                    + " of " + maxBytes + " bytes in use)"));
+                    + " of " + limit + " bytes in use)"));
         }
         bytes.addAndGet(demand.bytes());
+        if (isPage(message)) {
+            pages.incrementAndGet();
+        }
         Waiting waiting = new Waiting(message, demand, clock.nanoTime());
         storeThread.execute(() -> enqueue(waiting));
         return waiting.answer.future();
+    }
+
+    private static boolean isPage(BusMessage<?> message) {
+        return message instanceof StorageMessages.Receive;
     }
 
     private void enqueue(Waiting waiting) {
@@ -121,6 +134,9 @@ public final class StorageQueue {
         waiting.demand.keys().forEach(key -> lastOfKey.remove(key, waiting));
         answer(waiting).onComplete((answer, failure) -> {
             bytes.addAndGet(-waiting.demand.bytes());
+            if (isPage(waiting.message)) {
+                pages.decrementAndGet();
+            }
             waiting.answer.complete(answer, failure);
         });
     }

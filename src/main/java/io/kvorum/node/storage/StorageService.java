@@ -62,6 +62,7 @@ public final class StorageService {
     private final StoredVotes votes;
     private final MemberJournal journal;
     private final Ballast ballast;
+    private final BulkThrottle bulk;
     private final HandlerTable handlers;
 
     private StorageService(
@@ -80,6 +81,7 @@ public final class StorageService {
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.journal = new MemberJournal(engine, ports);
+        this.bulk = new BulkThrottle(engine.capacity()::isLagging, ports.scheduler());
         this.handlers = handlers();
     }
 
@@ -190,7 +192,7 @@ public final class StorageService {
                 .on(StorageMessages.AwaitDurable.class, await -> durable(await.sequence()))
                 .on(StorageMessages.Merge.class, merge -> merge(merge.records(), appender::merge))
                 .on(StorageMessages.MergeOfDeparted.class, merge -> merge(merge.records(), old::mergeYoung))
-                .on(StorageMessages.Receive.class, receive -> merge(receive.records(), appender::receive))
+                .on(StorageMessages.Receive.class, this::receive)
                 .on(StorageMessages.TakeSnapshot.class, take -> snapshot())
                 .on(StorageMessages.SaveFile.class, this::save)
                 .on(StorageMessages.NextReserved.class, this::reserved)
@@ -362,6 +364,10 @@ public final class StorageService {
             }
             return Future.succeededFuture(new StorageMessages.MergeResults(failures));
         });
+    }
+
+    private Future<StorageMessages.MergeResults> receive(StorageMessages.Receive receive) {
+        return bulk.run(() -> merge(receive.records(), appender::receive));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.testing.ManualClock;
+import io.kvorum.testing.Versions;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -76,6 +77,22 @@ class StorageQueueTest {
 
         assertThat(failing.cause()).hasMessage("broken");
         assertThat(answered).hasSize(20_000);
+    }
+
+    @Test
+    void pages_of_transfers_leave_half_of_the_queue_to_clients() {
+        BusMessage<?> page =
+                new StorageMessages.Receive(List.of(Versions.first("k", "a", 1, "v".repeat(MAX_BYTES / 2))));
+        for (int round = 0; round < 2; round++) {
+            queue.handle(fetch("before"));
+            assertThat(queue.handle(page).failed()).isFalse();
+
+            assertOverloaded(queue.handle(new StorageMessages.Receive(List.of(Versions.first("l", "a", 1, "v")))));
+            assertThat(queue.handle(fetch("after")).failed()).isFalse();
+
+            prefetches.forEach(Runnable::run);
+            prefetches.clear();
+        }
     }
 
     @Test
