@@ -53,6 +53,12 @@ public interface Table {
      */
     void deferCompactions();
 
+    /**
+     * Tells the table whether a {@link #compact} will follow the present removals, so that it need not compact for their
+     * sake meanwhile. Cheap unless that changes. Called by the thread that applies, and needs no room.
+     */
+    void expectCompaction(boolean isExpected);
+
     /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
     boolean isBehind();
 

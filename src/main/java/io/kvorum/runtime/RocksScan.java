@@ -20,6 +20,8 @@ final class RocksScan {
 
     private boolean wantsMore = true;
 
+    private long markers;
+
     RocksScan(byte[] from, Table.RowVisitor visitor) {
         this.position = from;
         this.visitor = visitor;
@@ -32,6 +34,7 @@ final class RocksScan {
             if (marker == null) {
                 break;
             }
+            markers += Table.RowVisitor.MARKERS_PER_REPORT;
             // RocksDB does not promise the key of an iterator that gave up. So it only bounds a second pass, which
             // skips no row.
             if (Arrays.compareUnsigned(marker, position) <= 0 || Arrays.compareUnsigned(marker, to) >= 0) {
@@ -45,6 +48,11 @@ final class RocksScan {
             }
         }
         return wantsMore ? null : position;
+    }
+
+    /** The number of deletion markers that it has passed in long runs. */
+    long markers() {
+        return markers;
     }
 
     /** Returns the key at which it gave up after so many markers in a row; null if it did not. */

@@ -63,6 +63,7 @@ final class RocksTable implements Table {
     private volatile RocksDB db;
     private volatile boolean writable;
     private final RocksUnflushed unflushed;
+    private final RocksCompactionPause compactionPause = new RocksCompactionPause();
     private final CountDownLatch closeRequested = new CountDownLatch(1);
 
     /** Whether the instance refuses writes until it is reopened. Used by the thread that applies. */
@@ -281,7 +282,9 @@ final class RocksTable implements Table {
     @Override
     public byte[] scan(byte[] from, byte[] to, RowVisitor rows) throws IOException {
         RocksScan scan = new RocksScan(from, rows);
-        return Arrays.compareUnsigned(from, to) >= 0 ? null : read(() -> scan.until(db, to));
+        byte[] next = Arrays.compareUnsigned(from, to) >= 0 ? null : read(() -> scan.until(db, to));
+        compactionPause.scanned(scan.markers());
+        return next;
     }
 
     @Override
@@ -299,6 +302,7 @@ final class RocksTable implements Table {
         if (unsampledBytes >= SAMPLE_BYTES) {
             unsampledBytes = 0;
             trimUnflushed();
+            updateCompactionPause();
             sample();
         }
     }
@@ -365,6 +369,25 @@ final class RocksTable implements Table {
         } catch (IOException e) {
             // RocksDB applies options before it saves them, and their file is never read. The next batch reports what
             // is wrong.
+        }
+    }
+
+    @Override
+    public void expectCompaction(boolean isExpected) {
+        compactionPause.want(isExpected);
+        updateCompactionPause();
+    }
+
+    private void updateCompactionPause() {
+        try {
+            call(() -> {
+                if (writable) {
+                    compactionPause.update(db);
+                }
+                return null;
+            });
+        } catch (IOException e) {
+            // The next call tries again, and the next batch reports what is wrong.
         }
     }
 

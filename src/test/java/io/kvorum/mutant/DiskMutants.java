@@ -38,7 +38,9 @@ final class DiskMutants {
                     .caughtByTest(
                             "storage.disk.RecordCacheTest#a_prefetched_slice_shows_the_changes_that_overtook_it",
                             "a commit rarely lands during a read of its slice"),
-            Mutant.of("table-short-scan-finds-no-record", "A scan for ascending keys that gives up takes the other keys for new ones.")
+            Mutant.of(
+                            "table-short-scan-finds-no-record",
+                            "A scan for ascending keys that gives up takes the other keys for new ones.")
                     .in("storage/disk/KeyRun.java", "this) == null)", "this) == null || true)")
                     .caughtByTest(
                             "storage.disk.RecordCacheTest#ascending_keys_get_their_own_records_however_far_apart_they_are",
@@ -69,6 +71,13 @@ final class DiskMutants {
                     .caughtByTest(
                             "storage.space.FullCompactionsTest#deleting_half_with_pauses_rewrites_the_table_once",
                             "simulated tables are too small to be compacted"),
+            Mutant.of(
+                            "table-pauses-with-a-full-level",
+                            "Compactions stay paused for deletes although level 0 fills up.")
+                    .in("runtime/RocksCompactionPause.java", "compaction-bytes\") == 0", "compaction-bytes\") >= 0")
+                    .caughtByTest(
+                            "runtime.RocksTableTest#deletion_markers_wait_for_an_expected_compaction_unless_level_0_fills_up",
+                            "RocksDB is not simulated"),
             Mutant.of("table-hides-refused-rows", "Reads miss acknowledged records for which the table had no room.")
                     .in(
                             "storage/disk/OverlayTable.java",

@@ -36,6 +36,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -180,6 +181,56 @@ class RocksTableTest extends TableContract {
         assertThat(store.table().isLagging()).isFalse();
         overwriteAndFlush(store, 1);
         awaitCompactionOfRecords();
+    }
+
+    private Table expectingCompaction(int markers) throws IOException {
+        Table table = restart().create(1);
+        // RocksDB would move the markers to an empty last level without compacting them.
+        table.apply(List.of(new Table.Row(new byte[] {'l', 0, 0}, new byte[1])));
+        table.compact();
+        table.expectCompaction(true);
+        table.apply(IntStream.range(0, markers)
+                .mapToObj(i -> new Table.Row(new byte[] {'l', (byte) (i >> 8), (byte) i}, null))
+                .toList());
+        table.flush();
+        return table;
+    }
+
+    private void awaitFiles(int count) {
+        await().pollInterval(Duration.ofMillis(10)).until(() -> tables.files(1).size() == count);
+    }
+
+    @Test
+    void deletion_markers_wait_for_an_expected_compaction_unless_level_0_fills_up() throws IOException {
+        Table table = expectingCompaction(10_000);
+        for (int files = 2; files <= 4; files++) {
+            assertThat(tables.files(1)).hasSize(files);
+            table.apply(List.of(new Table.Row(new byte[] {'a'}, null), new Table.Row(new byte[] {'z'}, null)));
+            table.flush();
+            table.expectCompaction(true);
+        }
+
+        awaitFiles(0);
+    }
+
+    @Test
+    void deletion_markers_are_compacted_once_no_compaction_is_expected() throws IOException {
+        expectingCompaction(10_000).expectCompaction(false);
+
+        awaitFiles(0);
+    }
+
+    @Test
+    void deletion_markers_that_scans_keep_passing_do_not_wait() throws IOException {
+        int markers = 1 << 15;
+        Table table = expectingCompaction(markers);
+        for (int i = 0; i < RocksCompactionPause.MAX_SCANNED_MARKERS / markers + 2; i++) {
+            table.scan(new byte[] {'l'}, new byte[] {'m'}, (key, value) -> true);
+        }
+
+        table.expectCompaction(true);
+
+        awaitFiles(0);
     }
 
     @Test

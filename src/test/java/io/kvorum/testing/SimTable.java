@@ -35,6 +35,7 @@ public final class SimTable implements Table {
     private boolean isLagging;
     private long rowsRead;
     private int compactions;
+    private boolean expectsCompaction;
     /** A few records, so that a few keys are enough for hits and misses. */
     private long heapCacheBytes = 1_024;
 
@@ -186,6 +187,15 @@ public final class SimTable implements Table {
     @Override
     public void deferCompactions() {
         // This table compacts only when it is asked to.
+    }
+
+    @Override
+    public void expectCompaction(boolean isExpected) {
+        expectsCompaction = isExpected;
+    }
+
+    public boolean expectsCompaction() {
+        return expectsCompaction;
     }
 
     public int compactions() {

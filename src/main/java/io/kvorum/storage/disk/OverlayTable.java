@@ -110,6 +110,11 @@ final class OverlayTable implements Table {
     }
 
     @Override
+    public void expectCompaction(boolean isExpected) {
+        table.expectCompaction(isExpected);
+    }
+
+    @Override
     public boolean isBehind() {
         return table.isBehind();
     }

@@ -32,6 +32,9 @@ final class FullCompactions {
     /** A wave lasts while the table loses its size divided by this number between pauses. A trickle is no wave. */
     private static final int STEP_PART = 1_000;
 
+    /** A wave that has freed the table's size divided by this number is expected to end in a compaction. */
+    private static final int LARGE_WAVE_PART = 100;
+
     /** A pause ends a wave once it is about as long as the compaction would take: ten seconds per GiB. */
     private static final long PAUSE_NANOS_PER_BYTE = 10;
 
@@ -50,6 +53,7 @@ final class FullCompactions {
     private long stepNanos;
     private boolean isWaiting;
     private long waitingSinceNanos;
+    private boolean isExpected;
 
     /**
      * Whether to compact now. Called at regular intervals, except during a compaction.
@@ -62,7 +66,10 @@ final class FullCompactions {
         boolean hasJustShrunk = freedBytes > checkedBytes;
         checkedBytes = freedBytes;
         boolean isInWave = isInWave(freedBytes, tableBytes, nowNanos);
-        if (!isWorthwhile(freedBytes, tableBytes, roomBytes, nowNanos)) {
+        boolean isWorthwhile = isWorthwhile(freedBytes, tableBytes, roomBytes, nowNanos);
+        boolean isLarge = freedBytes >= Math.max(TableGuard.MIN_FREED_BYTES, tableBytes / LARGE_WAVE_PART);
+        isExpected = freedBytes < roomBytes && (isWorthwhile || (isInWave && isLarge));
+        if (!isWorthwhile) {
             isWaiting = false;
             return false;
         }
@@ -75,6 +82,14 @@ final class FullCompactions {
                 ? hasJustShrunk && waitedNanos < MAX_URGENT_WAIT_NANOS
                 : isInWave && waitedNanos < MAX_WAIT_NANOS;
         return !isWaiting;
+    }
+
+    /**
+     * Whether the last check found a compaction due or likely to follow, and enough space for the table to keep its
+     * removed rows until then.
+     */
+    boolean isExpected() {
+        return isExpected;
     }
 
     private boolean isInWave(long freedBytes, long tableBytes, long nowNanos) {

@@ -174,6 +174,7 @@ public final class TableGuard {
             if (store.retry()) {
                 compactIfShrunk();
             }
+            store.table().expectCompaction(compactions.isExpected() && !store.isFull());
             later(RETRY_MILLIS, this::retry);
         } catch (IOException e) {
             fail(e);

@@ -226,6 +226,20 @@ class DiskEngineTest {
     }
 
     @Test
+    void the_table_expects_a_compaction_from_the_deletes_until_its_end() {
+        StorageRig rig = start(disk, ON_DISK);
+        rig.put("a", "v".repeat(2 * TableGuard.MIN_FREED_BYTES));
+        rig.put("a", null);
+
+        passSeconds(rig, 1);
+        assertThat(rig.tables.latest().expectsCompaction()).isTrue();
+
+        passSeconds(rig, 3);
+        assertThat(rig.tables.latest().compactions()).isEqualTo(1);
+        assertThat(rig.tables.latest().expectsCompaction()).isFalse();
+    }
+
+    @Test
     void room_that_a_compaction_is_using_is_not_demanded_again() {
         StorageRig rig = filled(ON_DISK);
         disk.limitTo(disk.used() + 50_000);

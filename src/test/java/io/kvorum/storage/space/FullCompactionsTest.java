@@ -63,6 +63,20 @@ class FullCompactionsTest {
     }
 
     @Test
+    void a_compaction_is_expected_only_during_a_large_wave_with_space_to_spare() {
+        delete(100 * MB, 5);
+        assertThat(compactions.isExpected()).isFalse();
+        delete(100 * MB, 5);
+        assertThat(compactions.isExpected()).isTrue();
+        delete(0, 601);
+        assertThat(compactions.isExpected()).isFalse();
+
+        room = freed;
+        delete(100 * MB, 1);
+        assertThat(compactions.isExpected()).isFalse();
+    }
+
+    @Test
     void steady_deleting_gets_its_space_back() {
         delete(MB, 8 * HOUR);
 
