@@ -181,7 +181,9 @@ class BehindNginxTest {
                     .encode());
         }
         Outcome imported = kvorum(
-                "import", Files.write(directory.resolve("keys.ndjson"), lines).toString());
+                "import",
+                "--discover=false",
+                Files.write(directory.resolve("keys.ndjson"), lines).toString());
         assertThat(imported.exit()).isNotZero();
         assertThat(imported.err()).contains("line 8", "proxy", "client_max_body_size");
         assertThat(await(NODE.client().count("file:"))).isEqualTo(19);
@@ -191,7 +193,7 @@ class BehindNginxTest {
         for (int i = 0; i < 20; i++) {
             await(NODE.client().delete("file:" + i));
         }
-        Outcome restored = kvorum("restore", backup, "--overwrite");
+        Outcome restored = kvorum("restore", backup, "--overwrite", "--discover=false");
         assertThat(restored.exit()).as(restored.err()).isZero();
         assertThat(await(NODE.client().count("file:"))).isEqualTo(19);
     }

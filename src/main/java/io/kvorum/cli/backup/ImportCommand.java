@@ -85,6 +85,9 @@ public final class ImportCommand extends ClientCommand {
             description = "Accept etcd output that contains only keys, and import each key with an empty value.")
     private boolean emptyValues;
 
+    @Mixin
+    private DiscoverOption discover;
+
     public ImportCommand(Console console) {
         super(console);
     }
@@ -94,6 +97,7 @@ public final class ImportCommand extends ClientCommand {
         ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues);
         ExpiryItems.TtlUnit unit = ttlUnit == null && csv.namesTtlInMillis() ? ExpiryItems.TtlUnit.MS : ttlUnit;
         askOften(cluster -> FileFailures.named("Reading", Input.name(file), () -> {
+            discover.applyTo(cluster);
             try (Input input = Input.open(file, console());
                     Items items = new ExpiryItems(Formats.open(input.stream(), options), zone, unit)) {
                 ImportRun run = Writing.write(

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -109,6 +110,9 @@ public final class RestoreCommand extends ClientCommand {
     @Option(names = "--partial", description = "Restore the backup even if it is partial and may be missing keys.")
     private boolean partial;
 
+    @Mixin
+    private DiscoverOption discover;
+
     public RestoreCommand(Console console) {
         super(console);
     }
@@ -131,6 +135,7 @@ public final class RestoreCommand extends ClientCommand {
             if (resume) {
                 requireResumable();
             }
+            discover.applyTo(cluster);
             String source = BackupDirectory.resolve(file, console());
             try (Input raw = Input.open(source, console())) {
                 BufferedInputStream text = SetAsideItems.text(raw.stream());

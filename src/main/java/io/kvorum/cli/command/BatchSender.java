@@ -25,7 +25,6 @@ final class BatchSender {
     /** A longer request is halved before it is sent. */
     private volatile long fittingChars = MAX_CHARS;
 
-    /** @param members a client that discovers the members */
     BatchSender(RawClient members) {
         this.members = members;
     }

@@ -26,12 +26,12 @@ public final class ClusterCalls implements Cluster {
 
     private final Session session;
     private final RawClient raw;
-    /** Also uses the members that the command was not given. */
-    private final RawClient members;
-
-    private final BatchSender batches;
     private final KvClient client;
     private final Tasks tasks;
+    /** The nodes that take batches: by default also the members that the command was not given. */
+    private RawClient members;
+
+    private BatchSender batches;
     private QuorumLevel readQuorum;
     private boolean acceptsTooFewReplicas;
     private Runnable whenPartial = () -> {};
@@ -51,6 +51,12 @@ public final class ClusterCalls implements Cluster {
      */
     public Task begin(TaskKind kind) {
         return tasks.begin(kind);
+    }
+
+    /** Sends no batch to a member that the command was not given. */
+    public void useOnlyGivenServers() {
+        members = raw;
+        batches = new BatchSender(raw);
     }
 
     /** Reports each step to the task, and waits for its rate limit. */
