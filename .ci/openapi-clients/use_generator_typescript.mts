@@ -33,6 +33,7 @@ const calls: Record<keyof operations, () => Promise<void>> = {
     assert.match(events.headers.get('Content-Type') ?? '', /event-stream/);
     await events.body?.cancel();
   },
+  getBackupPage: async () => assert.match(await (await keys.getBackupPageRaw({ knownVersions: {}, prefix })).raw.text(), /"version":/),
   async batch() {
     const results = await keys.batch({ batchItem: [{ key: prefix, value: 1 }, { op: 'get', key: 'absent' }] });
     assert.deepEqual(results.map(({ status }) => status), [200, 404]);

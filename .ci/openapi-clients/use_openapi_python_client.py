@@ -21,7 +21,7 @@ from kvorum_client.api.cluster import (
     report_task,
     set_layout,
 )
-from kvorum_client.api.keys import batch, delete_key, get_key, list_keys, patch_key, put_key
+from kvorum_client.api.keys import batch, delete_key, get_backup_page, get_key, list_keys, patch_key, put_key
 from kvorum_client.api.node import get_health, get_liveness, get_metrics, get_open_api, get_readiness, get_serving, get_usable
 from kvorum_client.types import File
 from routes import assert_all_called
@@ -46,6 +46,7 @@ assert typed(models.WriteResult, put_key.sync(key, client=kv, body=body, if_none
 assert typed(models.Problem, put_key.sync(key, client=kv, body=body, if_none_match="*")).code == "precondition_failed"
 assert typed(models.ReadResult, get_key.sync(key, client=kv)).value == value
 assert typed(list, typed(models.ListPage, list_keys.sync(client=kv, prefix=prefix)).keys)[0].key == key
+assert b'"version":' in get_backup_page.sync_detailed(client=kv, body=models.KnownVersions(), prefix=prefix).content
 put_key.sync(prefix, client=kv, body=File(io.BytesIO(b"\xff\0")))
 assert typed(models.ReadResult, get_key.sync(prefix, client=kv)).value_base_64 == "/wA="
 items = [models.BatchItem(key=prefix, value=1), models.BatchItem(op=models.BatchItemOp.GET, key="absent")]

@@ -33,6 +33,10 @@ const calls: Record<keyof operations, () => Promise<void>> = {
     assert.match(events.response.headers.get('Content-Type') ?? '', /event-stream/);
     await events.data?.cancel();
   },
+  async getBackupPage() {
+    const { response } = await anyMedia.POST('/backup/page', { params: { query: { prefix } }, body: {}, parseAs: 'stream' });
+    assert.match(await response.text(), /"version":/);
+  },
   async batch() {
     const { data } = await anyMedia.POST('/kv', { body: [{ op: 'get', key }, { op: 'get', key: 'absent' }] });
     assert.deepEqual(typeof data !== 'string' && data?.map(({ status }) => status), [200, 404]);

@@ -26,6 +26,7 @@ import io.kvorum.version.RecordDigest;
 import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /** The requests that the storage verticle handles, and their responses. Every request implements this interface. */
@@ -105,6 +106,11 @@ public sealed interface StorageMessages {
         public static Fetch of(String key) {
             return new Fetch(List.of(new Wanted(key, null)), Long.MAX_VALUE);
         }
+
+        /** A fetch without digests. */
+        public static Fetch of(List<String> keys, long maxBytes) {
+            return new Fetch(keys.stream().map(key -> new Wanted(key, null)).toList(), maxBytes);
+        }
     }
 
     /**
@@ -116,7 +122,12 @@ public sealed interface StorageMessages {
     public record Wanted(String key, RecordDigest held) {}
 
     /** The response to a {@link Fetch}, with one entry per key. */
-    public record Fetched(List<Found> found) {}
+    public record Fetched(List<Found> found) {
+        /** The records that were sent. */
+        public List<Record> records() {
+            return found.stream().map(Found::record).filter(Objects::nonNull).toList();
+        }
+    }
 
     /**
      * The result of fetching one key.
@@ -225,6 +236,15 @@ public sealed interface StorageMessages {
 
     /** Lists this node's keys that hold a value. */
     public record ListKeys(KeysRequest request) implements StorageMessages, AboutNode<KeyPage> {}
+
+    /**
+     * Reads the records of keys that have few others between them, which a disk store does in one scan. The response omits the keys
+     * that have no record, and those that did not fit.
+     *
+     * @param keys in the order of a list
+     * @param maxBytes the limit on the total length of the records. The first record is read regardless
+     */
+    public record FetchAdjacent(List<String> keys, long maxBytes) implements StorageMessages, AboutNode<List<Record>> {}
 
     /**
      * Requests this node's anti-entropy digests, 64 bits for each section of the ring. There is no result while the

@@ -12,6 +12,8 @@ import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.config.Libraries;
 import io.kvorum.json.ArrayItems;
+import io.kvorum.request.BackupPageJson;
+import io.kvorum.request.RequestFields;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -208,6 +210,55 @@ public final class RawClient {
         Function<HttpCall.Answer, Page> parser = answer -> new Page(textWith("keys", answer), answer.partial());
         return Requests.guarded(
                 () -> transport.send(HttpRequests.of(KvRequest.page(prefix, after, limit, r, partial), parser), null));
+    }
+
+    /**
+     * A page of a backup as unparsed lines of JSON.
+     *
+     * @param lines the response's body
+     * @param partial whether the account may read only some of the keys with the prefix
+     */
+    public record BackupPage(Buffer lines, boolean partial) {}
+
+    /**
+     * Like {@link #page(String, String, int, QuorumLevel, boolean)}, from {@code POST /backup/page}, which omits the values that the
+     * caller has. The cluster must be at level 7.
+     *
+     * @param known the request's body, {@code {"known","upTo"}}
+     */
+    public Future<BackupPage> backupPage(
+            String prefix, String after, int limit, QuorumLevel r, boolean partial, JsonObject known) {
+        return Requests.guarded(() -> {
+            HttpCall<BackupPage> list =
+                    HttpRequests.of(KvRequest.page(prefix, after, limit, r, partial), RawClient::wholePage);
+            Map<String, String> query = new HashMap<>(list.query());
+            query.remove(RequestFields.VALUES.name());
+            Map<String, String> headers = Map.of("Accept", NDJSON, "Content-Type", "application/json");
+            return transport.send(
+                    new HttpCall<>(
+                            HttpMethod.POST,
+                            BackupPageJson.PATH,
+                            query,
+                            headers,
+                            known.toBuffer(),
+                            false,
+                            list.parser()),
+                    null);
+        });
+    }
+
+    /** Throws unless the page has its last line. A proxy may forward a truncated response as if it were complete. */
+    private static BackupPage wholePage(HttpCall.Answer answer) {
+        Buffer body = answer.body();
+        int lastLine = Math.max(0, body.length() - 1);
+        while (lastLine > 0 && body.getByte(lastLine - 1) != '\n') {
+            lastLine--;
+        }
+        String end = body.getString(lastLine, body.length());
+        if (!end.startsWith(BackupPageJson.END) || !end.endsWith("\n")) {
+            throw new IllegalArgumentException("The response ended before its last line");
+        }
+        return new BackupPage(body, answer.partial());
     }
 
     /**

@@ -3,7 +3,9 @@ package io.kvorum.gateway;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.port.Clock;
+import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.Directory;
+import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListJson;
@@ -37,6 +39,8 @@ public final class ListWalk {
     private final Queue<String> prefixes;
 
     private String after;
+    /** Null unless the page is for a backup. */
+    private KnownVersions known;
     /** Whether any page so far had too few replicas for some of its keys. */
     private boolean incomplete;
 
@@ -108,7 +112,8 @@ public final class ListWalk {
                 after,
                 limit,
                 deadline,
-                directory);
+                directory,
+                known);
         return bus.ask(new CoordinatorMessages.ListKeys(request), RequestRules.waitMillis(timeoutMillis))
                 .recover(failure -> Future.failedFuture(RequestRules.ofRead(failure)));
     }
@@ -122,6 +127,12 @@ public final class ListWalk {
         return options.has(RequestFields.COUNT)
                 ? count(counting).map(keys -> ListJson.count(keys, incomplete))
                 : next(RequestRules.pageKeys(options)).map(page -> ListJson.page(page, directory != null));
+    }
+
+    /** Yields the one page that a backup asks for. */
+    public Future<byte[]> backupPage(KnownVersions versions) {
+        known = versions;
+        return next(RequestRules.pageKeys(options)).map(page -> BackupPageJson.response(page, versions));
     }
 
     private Future<Long> count(Runnable counting) {

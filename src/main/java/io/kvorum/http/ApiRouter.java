@@ -22,6 +22,7 @@ import io.kvorum.http.server.Audience;
 import io.kvorum.http.watch.WatchRoutes;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.Operation;
 import io.vertx.core.Handler;
@@ -90,6 +91,7 @@ final class ApiRouter implements Handler<HttpServerRequest> {
                 .put(Need.WRITE, keys::put)
                 .delete(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.DELETE, exchange))
                 .patch(Need.WRITE, exchange -> keys.writeWithoutValue(Operation.PATCH, exchange));
+        path(Audience.DATA, BackupPageJson.PATH).post(Need.READ, lists::backupPage);
 
         addInternalPaths(internal);
 

@@ -223,6 +223,7 @@ final class PeerLink {
         // node that lists its keys for the first time has to sort them.
         boolean mayTakeLonger = PeerCalls.isForward(call.route().path())
                 || call.equals(PeerCalls.KEYS)
+                || call.equals(PeerCalls.PACKED_KEYS)
                 || call.equals(WatchCalls.SWEEP)
                 || call.equals(WatchCalls.REPLAY)
                 || (call.isAboutKeys() && timeoutMillis < fairMillis);

@@ -6,6 +6,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
+import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.WatchCalls;
 import io.kvorum.replication.HeldKeys;
@@ -68,7 +69,9 @@ public final class PeerReplicas {
     }
 
     public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
-        return via(node, link -> link.ask(PeerCalls.KEYS, request, remaining(deadlineNanos)));
+        // Only a backup's list is certain to run at level 7.
+        PeerCall<KeysRequest, HeldKeys> call = request.known() == null ? PeerCalls.KEYS : PeerCalls.PACKED_KEYS;
+        return via(node, link -> link.ask(call, request, remaining(deadlineNanos)));
     }
 
     public Future<JournalMessages.Reply> askJournal(String node, JournalMessages.Request request, long timeoutMillis) {

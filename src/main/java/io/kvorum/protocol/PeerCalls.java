@@ -187,6 +187,18 @@ public final class PeerCalls {
                     Route.JSON,
                     KeysCodec::encodeAnswer));
 
+    /** Like {@link #KEYS}, with a response that is cheaper to write and read. Needs level 7. */
+    public static final PeerCall<KeysRequest, HeldKeys> PACKED_KEYS = new PeerCall<>(
+            Route.post("/internal/packed-keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
+                    .forLooks(),
+            request -> Buffer.buffer(KeysCodec.encodeRequest(request)),
+            (request, body) -> PackedKeysCodec.decode(body.getBytes()),
+            ByPart.of(
+                    ListHeld.class,
+                    (body, rules, deadline) -> new ListHeld(KeysCodec.decodeRequest(body), deadline),
+                    PackedKeysCodec.TYPE,
+                    PackedKeysCodec::encode));
+
     /**
      * Forwards a write for the peer to coordinate, because the sender is not a replica, or because the key's Paxos
      * rounds queue at the peer.
@@ -322,6 +334,7 @@ public final class PeerCalls {
             PURGE_STATUS,
             RECEIVED,
             KEYS,
+            PACKED_KEYS,
             COORDINATE,
             READ,
             REPAIR,

@@ -8,6 +8,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.ListCandidate.Subdirectory;
 import io.kvorum.replication.ListTally.Merged;
 import io.kvorum.request.AnswerJson;
+import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListRequest;
@@ -16,12 +17,15 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.Packer;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -35,6 +39,9 @@ import java.util.function.ToIntFunction;
  * <p>With a delimiter, each member sends only its first key of each subdirectory. If one of those keys has a value, the
  * subdirectory exists. If none has, nothing is proven, because stale keys hide the keys after them. Such a subdirectory
  * is scanned by a {@link KeyProbe}.
+ *
+ * <p>A backup's page is the same list, except that no value is read for a key on whose {@link KnownVersions known version} the replicas
+ * agree.
  */
 final class ListCoordination {
     /** The maximum total size of a page's keys and values. A single entry may exceed it. */
@@ -124,7 +131,8 @@ final class ListCoordination {
                 share(limit - entries.size(), asOf),
                 MAX_BYTES - bytes,
                 request.directory(),
-                request.values());
+                request.values(),
+                request.known());
         ask(keysRequest, asOf)
                 .compose(this::read)
                 .onSuccess(part -> {
@@ -181,11 +189,15 @@ final class ListCoordination {
     private Future<Found> read(ListTally.Part part) {
         List<Future<ListEntry>> reads = new ArrayList<>();
         long room = MAX_BYTES - bytes;
-        String last = part.upTo();
+        String last = part.upTo() == null || isPastEnd(part.upTo()) ? null : part.upTo();
         boolean fills = false;
         List<ListCandidate> candidates = ListCandidate.of(part, request.directory());
         for (ListCandidate candidate : candidates) {
-            room -= size(candidate);
+            if (isPastEnd(candidate.name())) {
+                break;
+            }
+            ListEntry unchanged = unchangedOrNull(candidate);
+            room -= size(candidate, request.values() && unchanged == null);
             fills = reads.size() + entries.size() == limit || (room < 0 && reads.size() + entries.size() > 0);
             if (fills) {
                 last = reads.isEmpty()
@@ -193,8 +205,7 @@ final class ListCoordination {
                         : candidates.get(reads.size() - 1).name();
                 break;
             }
-            reads.add(
-                    candidate instanceof ListCandidate.Key key ? entry(key.merged()) : entry((Subdirectory) candidate));
+            reads.add(unchanged != null ? Future.succeededFuture(unchanged) : entry(candidate));
         }
         Found found = new Found(candidates, new ArrayList<>(reads.size()), last, fills);
         return Future.all(reads).map(all -> {
@@ -203,14 +214,35 @@ final class ListCoordination {
         });
     }
 
-    private long size(ListCandidate candidate) {
+    private boolean isPastEnd(String key) {
+        return request.known() != null && request.known().endsBefore(key);
+    }
+
+    private ListEntry unchangedOrNull(ListCandidate candidate) {
+        if (request.known() == null
+                || !(candidate instanceof ListCandidate.Key key)
+                || !key.merged().isAlike()) {
+            return null;
+        }
+        ListedKey listed = key.merged().said();
+        long version = listed.version();
+        return request.known().contains(version)
+                ? new ListEntry(listed.key(), listed.values(), null, false, version, null)
+                : null;
+    }
+
+    private static long size(ListCandidate candidate, boolean withValues) {
         long size = ENTRY_BYTES + candidate.name().length();
-        if (request.values() && candidate instanceof ListCandidate.Key key) {
+        if (withValues && candidate instanceof ListCandidate.Key key) {
             for (ListedValue value : key.merged().said().values()) {
                 size += value.bytes();
             }
         }
         return size;
+    }
+
+    private Future<ListEntry> entry(ListCandidate candidate) {
+        return candidate instanceof ListCandidate.Key key ? entry(key.merged()) : entry((Subdirectory) candidate);
     }
 
     private Future<ListEntry> entry(Subdirectory subdirectory) {
@@ -243,8 +275,15 @@ final class ListCoordination {
                 : ListEntry.of(
                         key.key(), record.versioned().shownAt(ports.clock().wallMillis()), true);
         return entry != null && saysTheSame(key.said().values(), entry.values())
-                ? Future.succeededFuture(entry)
+                ? Future.succeededFuture(withVersion(entry, record, key.said()::dots))
                 : readByQuorum(key.key());
+    }
+
+    /** Adds the version if a backup needs it. It covers the values as they were read, which may be later than they were listed. */
+    private ListEntry withVersion(ListEntry entry, Record source, LongSupplier dots) {
+        return request.known() == null
+                ? entry
+                : entry.withVersion(KnownVersions.versionOf(entry.key(), dots.getAsLong(), entry.values()), source);
     }
 
     /**
@@ -309,7 +348,12 @@ final class ListCoordination {
         RequestOptions options = RequestOptions.NONE.with(RequestFields.R, r);
         return cluster.reader()
                 .apply(new ReadRequest(key, options, request.deadlineNanos()))
-                .map(read -> AnswerJson.isFound(read) ? ListEntry.of(key, read.versioned(), request.values()) : null);
+                .map(read -> AnswerJson.isFound(read) ? entryOf(Record.of(key, read.versioned())) : null);
+    }
+
+    private ListEntry entryOf(Record read) {
+        return withVersion(ListEntry.of(read.key(), read.versioned(), request.values()), read, () -> new Packer()
+                .hashOfDots(read));
     }
 
     /**
@@ -352,7 +396,7 @@ final class ListCoordination {
 
     private void add(ListEntry entry) {
         entries.add(entry);
-        bytes += ENTRY_BYTES + entry.key().length() + (request.values() ? entry.valueBytes() : 0);
+        bytes += ENTRY_BYTES + entry.key().length() + (entry.versioned() != null ? entry.valueBytes() : 0);
         after = entry.key();
     }
 

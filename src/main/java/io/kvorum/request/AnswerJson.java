@@ -11,6 +11,7 @@ import io.kvorum.version.ExpiryText;
 import io.kvorum.version.FastLineWriter;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Sibling;
+import io.kvorum.version.Value;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /**
  * Answers to reads and writes as JSON, the same over HTTP and the event bus:
@@ -271,7 +273,11 @@ public final class AnswerJson {
         putText(json, KEY, key);
     }
 
-    static void putSiblings(FastJson json, List<Sibling> siblings) {
+    private static void putSiblings(FastJson json, List<Sibling> siblings) {
+        putSiblings(json, siblings, ValueJson::putInAnswer);
+    }
+
+    static void putSiblings(FastJson json, List<Sibling> siblings, BiConsumer<FastJson, Value> putValue) {
         json.putName("siblings");
         json.put('[');
         for (Sibling sibling : siblings) {
@@ -280,7 +286,7 @@ public final class AnswerJson {
             if (sibling.isTombstone()) {
                 json.putMember("tombstone", true);
             } else {
-                ValueJson.putInAnswer(json, sibling.value());
+                putValue.accept(json, sibling.value());
                 putExpires(json, sibling.expiresMillis());
             }
             putTimestamp(json, sibling.timestamp());

@@ -1,5 +1,6 @@
 package io.kvorum.request;
 
+import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
 import io.kvorum.version.Versioned;
@@ -12,16 +13,24 @@ import java.util.List;
  * @param values what is said of its value, or of those of all siblings, the latest first
  * @param versioned all that is known of the key, where values are wanted; else null
  * @param isPrefix whether it stands for all keys that begin with {@code key}, see {@link Directory}
+ * @param version see {@link KnownVersions}; 0 in a list without them
+ * @param source in a list with versions, the record that the values were read from; else null
  */
-public record ListEntry(String key, List<ListedValue> values, Versioned versioned, boolean isPrefix) {
+public record ListEntry(
+        String key, List<ListedValue> values, Versioned versioned, boolean isPrefix, long version, Record source) {
     /** A key. */
     public ListEntry(String key, List<ListedValue> values, Versioned versioned) {
-        this(key, values, versioned, false);
+        this(key, values, versioned, false, 0, null);
     }
 
     /** A subdirectory. */
     public static ListEntry ofPrefix(String prefix) {
-        return new ListEntry(prefix, List.of(), null, true);
+        return new ListEntry(prefix, List.of(), null, true, 0, null);
+    }
+
+    /** This entry as a backup gets it. */
+    public ListEntry withVersion(long computed, Record readFrom) {
+        return new ListEntry(key, values, versioned, isPrefix, computed, readFrom);
     }
 
     /** Bytes of all its values. */

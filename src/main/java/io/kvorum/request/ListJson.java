@@ -3,7 +3,9 @@ package io.kvorum.request;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.json.fast.FastJson;
+import io.kvorum.version.Value;
 import java.io.IOException;
+import java.util.function.BiConsumer;
 
 /**
  * Answers to lists as JSON, the same over HTTP and the event bus:
@@ -38,7 +40,7 @@ public final class ListJson {
         for (ListEntry entry : page.entries()) {
             if (!entry.isPrefix()) {
                 json.putComma();
-                putOpen(json, entry);
+                putOpen(json, entry, ValueJson::putInAnswer);
                 json.put('}');
             }
         }
@@ -80,7 +82,7 @@ public final class ListJson {
     /** One key as a line of its own, with the member {@code etag} unless that is null. */
     static byte[] line(ListEntry entry, String etag) {
         FastJson json = new FastJson(room(entry));
-        putOpen(json, entry);
+        putOpen(json, entry, ValueJson::putInAnswer);
         if (etag != null) {
             json.putMember("etag", etag);
         }
@@ -106,22 +108,21 @@ public final class ListJson {
         }
     }
 
-    private static int room(ListEntry entry) {
+    static int room(ListEntry entry) {
         return ENVELOPE
                 + entry.key().length()
                 + (entry.versioned() == null ? 0 : FastJson.capacityFor(entry.valueBytes()));
     }
 
     /** The entry's object without its last brace. */
-    private static void putOpen(FastJson json, ListEntry entry) {
+    static void putOpen(FastJson json, ListEntry entry, BiConsumer<FastJson, Value> putValue) {
         AnswerJson.putKey(json, entry.key());
         if (entry.values().size() == 1) {
             ListedValue only = entry.values().get(0);
             AnswerJson.putTimestamp(json, only.timestamp());
             json.putMember("bytes", only.bytes());
             if (entry.versioned() != null) {
-                ValueJson.putInAnswer(
-                        json, AnswerJson.onlyValue(entry.versioned()).value());
+                putValue.accept(json, AnswerJson.onlyValue(entry.versioned()).value());
             } else {
                 ValueJson.putType(json, only.contentType());
             }
@@ -130,7 +131,7 @@ public final class ListJson {
         }
         json.putMember("bytes", entry.valueBytes());
         if (entry.versioned() != null) {
-            AnswerJson.putSiblings(json, entry.versioned().siblings());
+            AnswerJson.putSiblings(json, entry.versioned().siblings(), putValue);
         } else {
             putSiblings(json, entry);
         }

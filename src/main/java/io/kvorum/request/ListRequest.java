@@ -9,8 +9,15 @@ package io.kvorum.request;
  * @param deadlineNanos on this node's monotonic clock
  * @param directory null without a delimiter. Its prefix is shorter than that of the options where the caller may read only a part of
  *     it. A subdirectory that {@code after} lies in is left out
+ * @param known null unless the page is for a backup. Entries then have versions, and the known ones may lack their values
  */
-public record ListRequest(RequestOptions options, String after, int limit, long deadlineNanos, Directory directory) {
+public record ListRequest(
+        RequestOptions options, String after, int limit, long deadlineNanos, Directory directory, KnownVersions known) {
+    /** For a list that is no backup. */
+    public ListRequest(RequestOptions options, String after, int limit, long deadlineNanos, Directory directory) {
+        this(options, after, limit, deadlineNanos, directory, null);
+    }
+
     /** For all that the options ask for. */
     public ListRequest(RequestOptions options, String after, int limit, long deadlineNanos) {
         this(options, after, limit, deadlineNanos, Directory.of(options));

@@ -1,5 +1,6 @@
 package io.kvorum.request;
 
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,28 @@ public final class ValueJson {
             json.put('"');
         }
         putType(json, value.contentType());
+    }
+
+    /**
+     * Like {@link #putInAnswer}, without line ends. A document that has some gets spaces instead, and its exact text as the member
+     * {@code spelling}.
+     */
+    static void putOnOneLine(FastJson json, Value value) {
+        byte[] bytes = value.bytes();
+        if (!value.isJson() || !(contains(bytes, '\n') || contains(bytes, '\r'))) {
+            putInAnswer(json, value);
+            return;
+        }
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        json.putComma();
+        json.put(DOCUMENT);
+        json.put(text.replace('\n', ' ').replace('\r', ' ').getBytes(StandardCharsets.UTF_8));
+        putType(json, value.contentType());
+        json.putMember("spelling", text);
+    }
+
+    private static boolean contains(byte[] bytes, char wanted) {
+        return ByteScan.indexOf(bytes, 0, bytes.length, (byte) wanted) < bytes.length;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.kvorum.version;
 
 import static io.kvorum.json.fast.FastJson.ascii;
 
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.FastJson;
 
 /**
@@ -75,6 +76,26 @@ public final class FastLineWriter {
         }
         json.put(sibling.attributes().fields());
         json.put('}');
+    }
+
+    /**
+     * Appends the member {@code value} of a record with one sibling by copying it from the line, where it is escaped already. Returns
+     * false, and appends nothing, unless the record has a line in which the value is text.
+     */
+    public static boolean copyValue(Record record, FastJson json) {
+        byte[] line = record.lineOrNull();
+        if (line == null || record.versioned().siblings().size() != 1) {
+            return false;
+        }
+        int keyEnd = ByteScan.closingQuote(line, KEY.length, line.length);
+        int actorEnd = ByteScan.closingQuote(line, keyEnd + SIBLINGS.length + DOT.length, line.length);
+        int timestamp = ByteScan.indexOf(line, actorEnd, line.length, (byte) ']') + TIMESTAMP.length;
+        int timestampEnd = ByteScan.closingQuote(line, timestamp, line.length);
+        if (!ByteScan.hasAt(line, timestampEnd, VALUE)) {
+            return false;
+        }
+        json.put(line, timestampEnd + 1, ByteScan.closingQuote(line, timestampEnd + VALUE.length, line.length) + 1);
+        return true;
     }
 
     /** Appends the text of {@link HybridTimestamp#toString}, without quotes. */

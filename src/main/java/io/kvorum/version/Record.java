@@ -52,6 +52,11 @@ public final class Record {
         return made;
     }
 
+    /** The {@link #line} if it has been built. */
+    byte[] lineOrNull() {
+        return line;
+    }
+
     @Override
     public boolean equals(Object o) {
         return o instanceof Record other && key.equals(other.key) && versioned.equals(other.versioned);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListRequest;
@@ -74,6 +75,39 @@ class ListCoordinationTest {
         assertThat(keys(list(RequestOptions.NONE.with(RequestFields.PREFIX, "c"), null, 9)))
                 .containsExactly("c");
         assertThat(read).isEmpty();
+    }
+
+    private ListAnswer backupPage(String upTo, long... known) {
+        replicas.atEachFetch = read::add;
+        RequestOptions values = RequestOptions.NONE.with(RequestFields.VALUES, true);
+        return coordinator
+                .list(new ListRequest(values, null, 9, time.nanosIn(2_000), null, new KnownVersions(known, upTo)))
+                .result();
+    }
+
+    @Test
+    void a_backup_reads_no_value_that_it_knows_and_none_after_its_last_key() {
+        List.of("a", "b", "c").forEach(key -> put(key, "v"));
+        long known = backupPage(null).entries().get(0).version();
+        read.clear();
+
+        ListAnswer page = backupPage("b", known);
+
+        assertThat(page.entries()).map(ListEntry::key).containsExactly("a", "b");
+        assertThat(page.next()).isNull();
+        assertThat(read).containsExactly("b");
+    }
+
+    @Test
+    void a_version_that_only_a_stale_replica_has_does_not_pass_for_unchanged() {
+        Record old = put("k", "old");
+        long known = backupPage(null).entries().get(0).version();
+        List.of("node2", "node3").forEach(node -> replicas.put(node, Versions.after(old, "node2@1", 2_000, "newer")));
+
+        ListEntry entry = backupPage(null, known).entries().get(0);
+
+        assertThat(entry.version()).isNotEqualTo(known);
+        assertThat(entry.valueBytes()).isEqualTo(5);
     }
 
     @Test

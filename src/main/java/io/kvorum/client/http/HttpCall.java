@@ -11,6 +11,7 @@ import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.Keys;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.json.LineItems;
+import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.DetachedForm;
 import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.RequestFields;
@@ -127,7 +128,7 @@ public record HttpCall<T>(
      * Client.
      */
     public boolean isHot() {
-        return path.startsWith("/kv");
+        return path.startsWith("/kv") || path.equals(BackupPageJson.PATH);
     }
 
     /**

@@ -6,20 +6,35 @@ import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.QueryParameters;
+import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListJson;
 import io.kvorum.request.Operation;
+import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.vertx.core.Future;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** The route that lists keys: {@code GET /kv}. */
+/** The routes that list keys: {@code GET /kv} and {@code POST /backup/page}. */
 public final class ListRoutes {
     /** A response header that tells a backup that the list does not cover all keys. */
     private static final String PARTIAL = "X-Kvorum-Partial";
 
     private static final String BOTH = MediaType.JSON_NAME + ", " + MediaType.NDJSON_NAME;
+
+    private static final List<String> BACKUP_PARAMETERS = Stream.of(
+                    RequestFields.R,
+                    RequestFields.TIMEOUT,
+                    RequestFields.PREFIX,
+                    RequestFields.AFTER,
+                    RequestFields.LIMIT,
+                    RequestFields.PARTIAL)
+            .map(RequestField::name)
+            .toList();
 
     private final Gateway gateway;
 
@@ -37,14 +52,31 @@ public final class ListRoutes {
             throw Accept.notAcceptable(BOTH);
         }
         boolean isStream = lines > json;
-        ListWalk walk = gateway.list(exchange.caller(), options);
-        if (walk.isPartial()) {
-            exchange.putHeader(PARTIAL, "true");
-        }
+        ListWalk walk = walk(exchange, options);
         return isStream && !options.has(RequestFields.COUNT)
                 ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
                 : walk.answer(exchange::keepOpen)
                         .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_NAME : MediaType.JSON_NAME, body));
+    }
+
+    /** Responds with one page of keys, and with those of their values that the caller does not have yet. */
+    public Future<Answer> backupPage(Exchange exchange) {
+        QueryParameters unused = exchange.parameters(BACKUP_PARAMETERS);
+        RequestOptions options = KeyOptions.of(Operation.LIST).inQuery(exchange, null);
+        Accept.of(exchange).require(MediaType.NDJSON_NAME);
+        ListWalk walk = walk(exchange, options.with(RequestFields.VALUES, true));
+        exchange.requireBody();
+        return exchange.body(BackupPageJson.MAX_REQUEST_BYTES)
+                .compose(body -> walk.backupPage(BackupPageJson.request(body)))
+                .map(lines -> Answer.lines(List.of(lines)));
+    }
+
+    private ListWalk walk(Exchange exchange, RequestOptions options) {
+        ListWalk walk = gateway.list(exchange.caller(), options);
+        if (walk.isPartial()) {
+            exchange.putHeader(PARTIAL, "true");
+        }
+        return walk;
     }
 
     /** A list in NDJSON, produced while it is sent. */

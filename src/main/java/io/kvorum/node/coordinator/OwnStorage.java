@@ -25,6 +25,7 @@ import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
+import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Buckets;
@@ -44,7 +45,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -60,6 +60,12 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     private static final long RECORDS_TIMEOUT_MILLIS = 30_000;
 
     private static final long TIMEOUT_MILLIS = 10_000;
+
+    /** Fewer records are looked up, in parallel, because a scan begins with a seek in every file of the table. */
+    private static final int MIN_SCANNED_KEYS = 64;
+
+    /** A scan passes about this many records in the time of one lookup. */
+    private static final int SCANNED_KEYS_PER_LOOKUP = 8;
 
     private final NodeBus bus;
     private final ReadGate readGate;
@@ -292,32 +298,39 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
      * fetches any missing records one by one.
      */
     private Future<Map<String, Record>> recordsOf(KeyPage page, KeysRequest request, long deadlineNanos) {
-        List<StorageMessages.Wanted> wanted = request.withRecords() ? wanted(page, request.maxBytes()) : List.of();
+        List<String> wanted = request.withRecords() ? wanted(page, request) : List.of();
         if (wanted.isEmpty()) {
             return Future.succeededFuture(Map.of());
         }
         // Allow twice the bytes, because lines are longer than their values, and values may have grown since they were
         // listed.
-        return bus.ask(new StorageMessages.Fetch(wanted, 2 * request.maxBytes()), remaining(deadlineNanos))
-                .map(fetched -> fetched.found().stream()
-                        .map(StorageMessages.Found::record)
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.toMap(Record::key, record -> record)))
+        long maxBytes = 2 * request.maxBytes();
+        boolean areAdjacent = wanted.size() >= MIN_SCANNED_KEYS
+                && wanted.size() * SCANNED_KEYS_PER_LOOKUP >= page.keys().size();
+        Future<List<Record>> records = areAdjacent
+                ? bus.ask(new StorageMessages.FetchAdjacent(wanted, maxBytes), remaining(deadlineNanos))
+                : bus.ask(StorageMessages.Fetch.of(wanted, maxBytes), remaining(deadlineNanos))
+                        .map(StorageMessages.Fetched::records);
+        return records.map(found -> found.stream().collect(Collectors.toMap(Record::key, record -> record)))
                 .otherwise(Map.of());
     }
 
-    private List<StorageMessages.Wanted> wanted(KeyPage page, long maxBytes) {
-        List<StorageMessages.Wanted> wanted = new ArrayList<>(page.keys().size());
-        long room = maxBytes;
+    private List<String> wanted(KeyPage page, KeysRequest request) {
+        KnownVersions known = request.known();
+        List<String> wanted = new ArrayList<>();
+        long room = request.maxBytes();
         for (ListedKey key : page.keys()) {
+            if (known != null && known.contains(key.version())) {
+                continue;
+            }
             for (ListedValue value : key.values()) {
                 room -= value.bytes();
             }
-            if (room < 0) {
+            if (room < 0 || (known != null && known.endsBefore(key.key()))) {
                 break;
             }
             if (readGate.refusal(key.key()) == null) {
-                wanted.add(new StorageMessages.Wanted(key.key(), null));
+                wanted.add(key.key());
             }
         }
         return wanted;

@@ -156,7 +156,8 @@ final class RequestService {
         startup.requireOpen();
         ListRequest request = list.request();
         Level needed = request.directory() == null ? Level.LISTS_AND_EXPIRY : RequestFields.DELIMITER.since();
-        return onceKnown(needed, request.deadlineNanos(), () -> {
+        // A backup that gets such pages may be written in a form that older commands cannot read.
+        return onceKnown(request.known() == null ? needed : Level.INDEPENDENT_RANGES, request.deadlineNanos(), () -> {
             clocks.requireTime();
             return coordinator.list(request);
         });

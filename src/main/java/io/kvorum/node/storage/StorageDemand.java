@@ -44,6 +44,7 @@ record StorageDemand(List<String> keys, long bytes) {
             return ofSeveral(about);
         }
         boolean scans = message instanceof StorageMessages.ListKeys
+                || message instanceof StorageMessages.FetchAdjacent
                 || message instanceof StorageMessages.GetDigests
                 || message instanceof StorageMessages.GetRangeDigests
                 || message instanceof StorageMessages.ScanBuckets

@@ -35,6 +35,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -203,6 +204,7 @@ public final class StorageService {
                 .on(StorageMessages.OnlySlice.class, only -> walks.only(only.wanted(), store))
                 .on(StorageMessages.NextExpired.class, this::nextExpired)
                 .on(StorageMessages.ListKeys.class, list -> list(list.request()))
+                .on(StorageMessages.FetchAdjacent.class, this::fetchAdjacent)
                 .on(
                         StorageMessages.AskJournal.class,
                         ask -> journal.answer(ask.request(), ask.generation(), ask.maxBytes()))
@@ -326,22 +328,41 @@ public final class StorageService {
     }
 
     private Future<KeyPage> list(KeysRequest asked) {
-        return prefetched(then -> prefetcher.list(
-                        asked.prefix(), asked.directory(), asked.after(), asked.maxKeys(), clock.wallMillis(), then))
-                .compose(warm -> page(asked));
+        Promise<Optional<KeyPage>> read = Promise.promise();
+        prefetcher.list(
+                asked.prefix(),
+                asked.directory(),
+                asked.after(),
+                asked.maxKeys(),
+                asked.maxBytes(),
+                engine.nowMillis(),
+                read::complete);
+        return read.future().compose(page -> inTurn(page.isPresent() ? page::get : listing(asked)));
     }
 
-    private Future<KeyPage> page(KeysRequest asked) {
-        Promise<KeyPage> listed = Promise.promise();
-        Supplier<KeyPage> list = store.list(
+    private Supplier<KeyPage> listing(KeysRequest asked) {
+        return store.list(
                 asked.prefix(),
                 asked.directory(),
                 asked.after(),
                 asked.maxKeys(),
                 asked.maxBytes(),
                 engine.nowMillis());
+    }
+
+    private Future<KeyPage> inTurn(Supplier<KeyPage> list) {
+        Promise<KeyPage> listed = Promise.promise();
         engine.lists().run(list, listed::complete);
         return listed.future();
+    }
+
+    private Future<List<Record>> fetchAdjacent(StorageMessages.FetchAdjacent adjacent) {
+        Promise<Optional<List<Record>>> read = Promise.promise();
+        prefetcher.adjacent(adjacent.keys(), adjacent.maxBytes(), read::complete);
+        return read.future()
+                .map(records ->
+                        records.orElseGet(() -> fetch(StorageMessages.Fetch.of(adjacent.keys(), adjacent.maxBytes()))
+                                .records()));
     }
 
     private Future<StorageMessages.MergeResults> merge(List<Record> records, Function<Record, Appended> into) {

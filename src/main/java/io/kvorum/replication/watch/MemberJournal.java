@@ -167,7 +167,9 @@ public final class MemberJournal {
 
     private Future<KeyPage> list(String prefix, String afterOrNull, long nowMillis) {
         Promise<Void> prefetched = Promise.promise();
-        engine.store().prefetcher().list(prefix, null, afterOrNull, PAGE_KEYS, nowMillis, prefetched::complete);
+        engine.store()
+                .prefetcher()
+                .list(prefix, null, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis, read -> prefetched.complete());
         return prefetched.future().compose(warm -> page(prefix, afterOrNull, nowMillis));
     }
 

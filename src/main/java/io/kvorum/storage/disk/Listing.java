@@ -6,7 +6,6 @@ import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
 import io.kvorum.version.Record;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +71,7 @@ final class Listing {
 
     private boolean visit(Slice slice, byte[] row, byte[] value) throws IOException {
         String key = Rows.keyOf(row);
-        int keyLength = key.getBytes(StandardCharsets.UTF_8).length;
+        int keyLength = row.length - Rows.LIVE.length;
         isFull = found.size() == maxKeys || (!found.isEmpty() && keyBytes + keyLength > maxBytes);
         if (isFull) {
             return false;

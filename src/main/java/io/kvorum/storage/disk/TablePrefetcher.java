@@ -4,11 +4,15 @@ import io.kvorum.port.Background;
 import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.Expired;
+import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.Packer;
 import io.kvorum.storage.table.Prefetcher;
+import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -156,11 +160,27 @@ final class TablePrefetcher implements Prefetcher {
 
     @Override
     public void list(
-            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long nowMillis, Runnable then) {
-        run(
-                () -> new Listing(directoryOrNull, maxKeys, Long.MAX_VALUE, nowMillis, record -> 0)
+            String prefix,
+            Directory directoryOrNull,
+            String afterOrNull,
+            int maxKeys,
+            long maxBytes,
+            long nowMillis,
+            Consumer<Optional<KeyPage>> then) {
+        handOver(
+                () -> new Listing(directoryOrNull, maxKeys, maxBytes, nowMillis, new Packer()::hashOfDots)
                         .read(table, prefix, afterOrNull),
                 then);
+    }
+
+    @Override
+    public void adjacent(List<String> keys, long maxBytes, Consumer<Optional<List<Record>>> then) {
+        handOver(() -> new AdjacentRecords(keys, maxBytes).read(table), then);
+    }
+
+    /** After a failure the store repeats the reads, and so deals with a damaged table as it always does. */
+    private <T> void handOver(Background.Work<T> reads, Consumer<Optional<T>> then) {
+        readers.run(reads, read -> then.accept(Optional.of(read)), failure -> then.accept(Optional.empty()));
     }
 
     @Override

@@ -246,8 +246,13 @@ public final class Packer {
         return XXH3.hashLongToLong(hash ^ XXH3.hashBytesToLong(packed.bytes(), from, length));
     }
 
+    /** Packs a record, and computes its {@link #hashOfDots(Packed)}. */
+    public long hashOfDots(Record record) {
+        return hashOfDots(pack(record.key().getBytes(StandardCharsets.UTF_8), record));
+    }
+
     /**
-     * Computes a hash that changes when a record sees a new write or loses its value. Unlike {@link #hashOfDots}, it
+     * Computes a hash that changes when a record sees a new write or loses its value. Unlike {@link #hashOfDots(Packed)}, it
      * ignores promises.
      */
     public long hashOfWrites(Packed packed) {

@@ -1,7 +1,11 @@
 package io.kvorum.storage.table;
 
 import io.kvorum.request.Directory;
+import io.kvorum.version.Record;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -9,6 +13,9 @@ import java.util.function.Predicate;
  * A prefetch never changes the result of that call, and its failures are ignored.
  *
  * <p>Each method is called on the store's thread and runs {@code then} there, immediately if there is nothing to fetch.
+ *
+ * <p>Two methods also hand over what they have read, unless that failed or they read nothing. It includes every change before the
+ * prefetch began, and may include later ones. That is enough for a client's list, but not to decide on a write.
  */
 public interface Prefetcher {
 
@@ -20,10 +27,25 @@ public interface Prefetcher {
         then.run();
     }
 
-    /** Prefetches for {@link Store#list}. */
+    /** Prefetches for {@link Store#list}, and hands over the page. */
     default void list(
-            String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long nowMillis, Runnable then) {
-        then.run();
+            String prefix,
+            Directory directoryOrNull,
+            String afterOrNull,
+            int maxKeys,
+            long maxBytes,
+            long nowMillis,
+            Consumer<Optional<KeyPage>> then) {
+        then.accept(Optional.empty());
+    }
+
+    /**
+     * Hands over the records of sorted keys that have few others between them.
+     *
+     * @param maxBytes the limit on the total length of the records. The first record is read regardless
+     */
+    default void adjacent(List<String> keys, long maxBytes, Consumer<Optional<List<Record>>> then) {
+        then.accept(Optional.empty());
     }
 
     /** Prefetches for {@link Store#expired}. */

@@ -163,7 +163,7 @@ class OwnStorageTest {
         KeyPage page = new KeyPage(
                 Stream.of("a", "b", "c").map(key -> new ListedKey(key, 1, four)).toList(), null);
 
-        Future<HeldKeys> held = storage.keys(new KeysRequest("", null, 9, 11, null, true), 0);
+        Future<HeldKeys> held = storage.keys(new KeysRequest("", null, 9, 11, null, true, null), 0);
         answer(0, page);
         assertThat(((Fetch) asked.get(1)).wanted()).map(Wanted::key).containsExactly("a", "b");
         answer(1, new Fetched(List.of(Found.of(record), Found.PUT_OFF)));

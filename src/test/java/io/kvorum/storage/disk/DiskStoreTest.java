@@ -54,6 +54,22 @@ class DiskStoreTest {
                 .toList();
     }
 
+    private List<String> adjacent(long maxBytes, String... keys) throws IOException {
+        return new AdjacentRecords(List.of(keys), maxBytes)
+                .read(table).stream().map(Record::key).toList();
+    }
+
+    @Test
+    void adjacent_records_are_read_without_passing_many_others_or_their_limit() throws IOException {
+        store.putAll(records(1_000, "a", "v"));
+        assertThat(adjacent(Long.MAX_VALUE, "j", "k0", "k0x", "k10", "k100x")).containsExactly("k0", "k10");
+        assertThat(adjacent(1, "k0", "k1")).containsExactly("k0");
+
+        long before = table.rowsRead();
+        assertThat(adjacent(Long.MAX_VALUE, "k0", "k5", "k5x", "k999")).containsExactly("k0", "k5", "k999");
+        assertThat(table.rowsRead() - before).isLessThan(100);
+    }
+
     private long rowsReadBy(Runnable reads) {
         long before = table.rowsRead();
         reads.run();
