@@ -81,6 +81,8 @@ backup:
   schedule: "0 2 * * *"
   # How many backups stay. The volume needs room for one more.
   keep: 7
+  # With gzip. The job then needs more processor time.
+  compress: false
   # When prometheusRule raises an alarm. By default two hours after the day, week, month or year in which the schedule repeats.
   # maxAgeHours: 26
   storage:

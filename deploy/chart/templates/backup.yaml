@@ -2,6 +2,8 @@
 {{- $backup := .Values.backup -}}
 {{- $schedule := include "kvorum.backupSchedule" . -}}
 {{- $keep := $backup.keep | default 7 | int -}}
+{{- $args := list "backup" "--dir" "/backups" "--keep" (toString $keep) -}}
+{{- if $backup.compress -}}{{- $args = append $args "--compress" -}}{{- end -}}
 {{- $claim := $backup.existingClaim | default (printf "%s-backups" (include "kvorum.name" .)) -}}
 {{- $job := dict
       "chart" .
@@ -24,7 +26,7 @@ spec:
     spec:
       backoffLimit: 6
       # No deadline, which a large backup would pass. The command gives up by itself when the cluster stops responding.
-      template: {{- include "kvorum.jobPod" (set $job "args" (list "backup" "--dir" "/backups" "--keep" (toString $keep))) | nindent 8 }}
+      template: {{- include "kvorum.jobPod" (set $job "args" $args) | nindent 8 }}
 {{- if not $backup.existingClaim }}
 ---
 apiVersion: v1

@@ -56,6 +56,7 @@ class MutantDocumentsTest {
                 Mutants.ALL.stream()
                         .filter(mutant -> !WatchMutants.ALL.contains(mutant)
                                 && !MoveMutants.ALL.contains(mutant)
+                                && !BackupMutants.ALL.contains(mutant)
                                 && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
                                 && !TaskMutants.ALL.contains(mutant)
@@ -65,6 +66,7 @@ class MutantDocumentsTest {
                         .toList());
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
+        requireTable(FOLDER.resolve("backups.md"), BackupMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
         requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
         requireTable(FOLDER.resolve("restores.md"), RestoreMutants.ALL);

@@ -22,6 +22,7 @@ final class Mutants {
                     ClockMutants.ALL,
                     VoterMutants.ALL,
                     WatchMutants.ALL,
+                    BackupMutants.ALL,
                     RestoreMutants.ALL,
                     MoveMutants.ALL)
             .flatMap(List::stream)

@@ -1,6 +1,7 @@
 package io.kvorum.cli.backup;
 
 import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.Origin;
 import java.io.IOException;
@@ -13,29 +14,28 @@ import java.util.List;
 /**
  * What the name, the first line and the last line of a backup say.
  *
- * @param prefix empty for a backup of all keys; null when the file cannot be read
+ * @param header null when the file cannot be read
  */
-record Backup(Path file, Instant began, Origin origin, String prefix, long keys) {
+record Backup(Path file, Instant began, BackupHeader header, long keys) {
     static Backup read(Path file, Instant began) {
         try (InputStream in = Files.newInputStream(file)) {
-            BackupReader reader = new BackupReader(in);
-            return new Backup(file, began, reader.origin(), reader.prefix(), BackupReader.statedKeys(file));
+            return new Backup(file, began, new BackupReader(in).header(), BackupReader.statedKeys(file));
         } catch (IOException unreadable) {
-            return new Backup(file, began, Origin.UNKNOWN, null, 0);
+            return new Backup(file, began, null, 0);
         }
     }
 
     static Table table(List<Backup> backups) throws IOException {
         Table table = new Table("NAME", "BYTES", "PREFIX", "KEYS", "CLUSTER", "ID");
         for (Backup backup : backups) {
-            String prefix = backup.isReadable() ? backup.prefix : "(unreadable)";
+            String prefix = backup.isReadable() ? backup.prefix() : "(unreadable)";
             table.row(
                     backup.name(),
                     Files.size(backup.file),
                     prefix.isEmpty() ? null : prefix,
                     backup.isReadable() ? backup.keys : null,
-                    backup.origin.name(),
-                    backup.origin.id());
+                    backup.origin().name(),
+                    backup.origin().id());
         }
         return table;
     }
@@ -45,6 +45,15 @@ record Backup(Path file, Instant began, Origin origin, String prefix, long keys)
     }
 
     boolean isReadable() {
-        return prefix != null;
+        return header != null;
+    }
+
+    Origin origin() {
+        return isReadable() ? header.origin() : Origin.UNKNOWN;
+    }
+
+    /** Empty for a backup of all keys; null when the file cannot be read. */
+    String prefix() {
+        return isReadable() ? header.prefix() : null;
     }
 }

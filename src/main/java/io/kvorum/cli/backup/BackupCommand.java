@@ -5,25 +5,28 @@ import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
-import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Progress;
 import io.kvorum.cli.terminal.Terminal;
+import io.kvorum.cli.transfer.BackupDigest;
+import io.kvorum.cli.transfer.BackupHeader;
+import io.kvorum.cli.transfer.BackupRun;
 import io.kvorum.cli.transfer.BackupWriter;
-import io.kvorum.cli.transfer.ExportRun;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Predecessor;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.replication.task.Task;
+import io.kvorum.replication.task.TaskKind;
 import io.kvorum.runtime.SystemClock;
 import io.vertx.core.Future;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,6 +45,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "%nThe backup is written under a temporary name and renamed when complete.",
+            "After an interruption, the same command resumes it.",
             "A new output file is readable only by its owner. An existing file keeps its",
             "permissions when overwritten.",
             "%nExamples:",
@@ -50,11 +54,13 @@ import picocli.CommandLine.Parameters;
             "  kvorum backup --dir /backups --keep 14",
             "  kvorum backup rescue.backup --r one",
             "  kvorum backup rescue.backup --partial",
-            "  kvorum backup | gzip > monday.backup.gz"
+            "  kvorum backup monday.backup.gz --compress"
         })
 public final class BackupCommand extends ClientCommand {
     private static final String STANDARD_OUTPUT = "-";
     private static final int DEFAULT_KEEP = 7;
+    private static final String CONTINUE = "This backup is unfinished. Run the same command again to resume it";
+    private static final String START_OVER = "This backup is unfinished and cannot be used. Run the command again";
 
     @Parameters(
             arity = "0..1",
@@ -68,7 +74,9 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Write a timestamped backup to this directory, verify it, then remove old backups.")
+            description =
+                    "Write a timestamped backup to this directory, verify it, then remove old backups. Only values that have changed since"
+                            + " the last one are read from the cluster.")
     private String directory;
 
     @Option(
@@ -84,6 +92,9 @@ public final class BackupCommand extends ClientCommand {
                     + " node_exporter to collect.")
     private String metricsFile;
 
+    @Option(names = "--compress", description = "Compress the backup with gzip.")
+    private boolean compress;
+
     @Mixin
     private ReadQuorumOption r;
 
@@ -97,6 +108,10 @@ public final class BackupCommand extends ClientCommand {
     private boolean incomplete;
 
     private long written;
+    /** With {@code --dir}. */
+    private Backup added;
+
+    private Future<Long> expectedKeys = Future.failedFuture("not estimated yet");
 
     public BackupCommand(Console console) {
         super(console);
@@ -122,7 +137,7 @@ public final class BackupCommand extends ClientCommand {
                     if (toFile) {
                         toFile(cluster);
                     } else {
-                        backup(cluster, console().out());
+                        toStream(cluster, console().out());
                     }
                 })));
         if (incomplete) {
@@ -147,24 +162,25 @@ public final class BackupCommand extends ClientCommand {
             throw usage("--keep must be at least 1, got " + count);
         }
         // Also before the run, so that a job which never succeeds has a metric to alert on.
-        writeMetrics(null);
+        writeMetrics();
         askOften(r.applied(
                 this::quorum,
                 "Run \"kvorum backup FILE --partial\" to back up from the available nodes",
-                cluster -> FileFailures.named("Backing up to", directory, () -> {
-                    Backup added = BackupDirectory.of(directory).add(out -> backup(cluster, out), count, this::warn);
-                    writeMetrics(added);
-                    console().println(summary() + " to " + added.name());
-                })));
+                cluster -> FileFailures.named(
+                        "Backing up to", directory, () -> addTo(BackupDirectory.of(directory), cluster, count))));
+    }
+
+    private void addTo(BackupDirectory backups, ClusterCalls cluster, int count) throws IOException {
+        backUp(cluster, CONTINUE, backup -> added = backups.add(backup, count, console()::tell));
+        writeMetrics();
+        console().println(summary() + " to " + added.name());
     }
 
     /**
      * Broken monitoring must not cost a backup. The time does not come from the directory, where another cluster's backups would hide that
-     * this job fails.
-     *
-     * @param added null before the run, when only a missing file is written
+     * this job fails. Before the run, only a missing file is written.
      */
-    private void writeMetrics(Backup added) {
+    private void writeMetrics() {
         if (metricsFile == null) {
             return;
         }
@@ -193,18 +209,25 @@ public final class BackupCommand extends ClientCommand {
         Path path = TypedPath.of(file);
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             try (OutputStream device = Files.newOutputStream(path)) {
-                backup(cluster, Terminal.guarded(device, path));
+                toStream(cluster, Terminal.guarded(device, path));
             }
             return;
         }
-        try (FileReplacement replacement = FileReplacement.unlocked(path)) {
-            backup(cluster, replacement.stream());
-            replacement.commit();
-            console().println(summary());
-        }
+        backUp(cluster, CONTINUE, backup -> new NamedBackup(backup, console()::tell).writeTo(path));
+        console().println(summary());
     }
 
-    private void backup(ClusterCalls cluster, OutputStream out) throws IOException {
+    private void toStream(ClusterCalls cluster, OutputStream out) throws IOException {
+        backUp(cluster, START_OVER, backup -> backup.content()
+                .writeTo(backup.beginIn(out), Predecessor.none(), OptionalLong.empty()));
+    }
+
+    private interface Destination {
+        void take(NewBackup backup) throws IOException;
+    }
+
+    /** @param goOn what to do when it ends too early, a sentence */
+    private void backUp(ClusterCalls cluster, String goOn, Destination destination) throws IOException {
         cluster.whenPartial(() -> {
             throw new CliException(
                     Exit.ERROR,
@@ -216,33 +239,39 @@ public final class BackupCommand extends ClientCommand {
         if (partial) {
             cluster.acceptTooFewReplicas();
         }
-        Future<Long> total =
-                console().watched() && !partial ? cluster.count(prefix) : Future.failedFuture("not counted");
-        try (Progress progress = new Progress(
-                console(),
-                keys -> total.succeeded() ? (double) keys / total.result() : Double.NaN,
-                "This backup is unfinished and cannot be used. Run the command again")) {
-            String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
-            ExportRun export = new ExportRun(cluster, progress);
-            Origin origin = export.ask(cluster::origin);
-            BackupWriter backup = new BackupWriter(new BufferedOutputStream(out, 1 << 16), now, prefix, origin);
-            written = export.run(prefix, null, backup);
-            if (directory != null) {
-                requireSame(origin, export.ask(cluster::origin));
-            }
-            incomplete = backup.isIncomplete();
-            progress.done();
+        String now = Instant.ofEpochMilli(new SystemClock().wallMillis()).toString();
+        try (Progress progress = new Progress(console(), this::share, goOn)) {
+            BackupRun run = new BackupRun(cluster, cluster, prefix, progress);
+            BackupDigest.Kind digest =
+                    directory != null && run.hasVersions() ? BackupDigest.Kind.XXH3 : BackupDigest.Kind.SHA_256;
+            BackupHeader header = new BackupHeader(digest, now, prefix, run.origin(), r.text());
+            destination.take(new NewBackup(header, compress, run.hasVersions(), (writer, predecessor, formerKeys) -> {
+                expectedKeys = formerKeys.isPresent()
+                        ? Future.succeededFuture(formerKeys.getAsLong())
+                        : cluster.estimateKeys(prefix);
+                copy(cluster, run, writer, predecessor);
+                progress.done();
+            }));
             if (written == 0 && !prefix.isEmpty()) {
                 progress.warn("there are no keys" + Writing.under(prefix));
             }
         }
     }
 
-    /** A run outlasts a restart of the nodes. If they came back empty, it would pass for a whole backup of the former cluster. */
-    private static void requireSame(Origin before, Origin after) throws IOException {
-        if (before.isKnown() && after.isKnown() && !before.equals(after)) {
-            throw new IOException("the cluster id changed during the backup. Check that no node has lost its data,"
-                    + " and that all --server addresses belong to the same cluster");
+    private void copy(ClusterCalls cluster, BackupRun run, BackupWriter writer, Predecessor predecessor)
+            throws IOException {
+        Task task = cluster.begin(TaskKind.BACKUP);
+        try {
+            run.writeTo(writer, predecessor, cluster.pace(task, () -> share(writer.keys())));
+        } finally {
+            task.end();
         }
+        written = writer.keys();
+        incomplete = writer.isIncomplete();
+    }
+
+    /** NaN while the number of keys is unknown. There may be more than expected, so it stays below 1. */
+    private double share(long keys) {
+        return expectedKeys.succeeded() ? Math.min(0.99, keys / (expectedKeys.result() + 1.0)) : Double.NaN;
     }
 }

@@ -2,35 +2,28 @@ package io.kvorum.cli.backup;
 
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.FileFailures;
-import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
-import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.cli.transfer.GzipBlocks;
 import io.kvorum.runtime.OwnerOnly;
 import io.kvorum.runtime.SystemClock;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,19 +31,11 @@ import java.util.stream.Stream;
  * and older ones are removed only after that. Files with other names are left alone.
  */
 final class BackupDirectory {
-    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
-                    "'kvorum-'uuuuMMdd'T'HHmmss'Z.backup'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
     private static final String LOCK = ".kvorum.lock";
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     private final Path directory;
     private final Instant now;
-
-    /** Writes a new backup. */
-    interface Content {
-        void writeTo(OutputStream out) throws IOException;
-    }
 
     BackupDirectory(Path directory, Instant now) {
         this.directory = directory;
@@ -137,37 +122,61 @@ final class BackupDirectory {
     List<Backup> list() throws IOException {
         List<Backup> backups = new ArrayList<>();
         for (Path file : files()) {
-            began(file.getFileName().toString()).ifPresent(began -> backups.add(Backup.read(file, began)));
+            BackupName.of(file)
+                    .filter(name -> !name.isCompressed() || !isCompressedByUser(file))
+                    .ifPresent(name -> backups.add(Backup.read(file, name.began())));
         }
         backups.sort(Comparator.comparing(this::isPast).thenComparing(Backup::began));
         return backups;
+    }
+
+    /** A backup that somebody has run gzip on was renamed by that, which exempts it from rotation. */
+    private static boolean isCompressedByUser(Path file) {
+        try (FileChannel channel = FileChannel.open(file)) {
+            return GzipBlocks.isOtherGzip(channel);
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     /**
      * Adds a backup, and then removes older ones of its {@linkplain BackupSeries series}.
      *
      * @param keep how many stay, the new one included
-     * @param warn hears what goes wrong once the backup is there. If that were a failure, a scheduler's retries would replace days of
+     * @param tell also hears what goes wrong once the backup is there. If that were a failure, a scheduler's retries would replace days of
      *     history within minutes
      */
-    Backup add(Content content, int keep, Consumer<String> warn) throws IOException {
+    Backup add(NewBackup backup, int keep, Consumer<String> tell) throws IOException {
         try (FileChannel lock = openLock()) {
             acquire(lock);
-            removeUnfinished();
             List<Backup> older = list();
-            Instant latest = latest(older.stream());
-            // Two runs within a second need two names, in their order.
-            Instant began = now.isAfter(latest) ? now : latest.plusSeconds(1);
-            // A backup that is dated in the future may have this name, and be another cluster's.
-            while (Files.exists(directory.resolve(NAME.format(began)))) {
-                began = began.plusSeconds(1);
-            }
-            Path file = directory.resolve(NAME.format(began));
-            write(file, content);
-            Backup added = Backup.read(file, began);
-            prune(older, added, keep, warn);
+            List<Path> parts =
+                    files().stream().filter(BackupName::isPart).sorted().toList();
+            Path file = new ScheduledBackup(backup, older, now, tell)
+                    .write(
+                            directory.resolve(
+                                    nextName(older, backup.isCompressed()).toString()),
+                            parts);
+            Backup added = Backup.read(file, BackupName.of(file).orElseThrow().began());
+            prune(older, added, keep, warning -> tell.accept("warning: " + warning));
             return added;
         }
+    }
+
+    private BackupName nextName(List<Backup> older, boolean isCompressed) throws IOException {
+        Instant latest = latest(older.stream());
+        // Two runs within a second need two names, in their order.
+        Instant began = now.isAfter(latest) ? now : latest.plusSeconds(1);
+        // A backup that is unfinished or dated in the future may have this name, and be another cluster's.
+        Set<Instant> taken = files().stream()
+                .flatMap(file ->
+                        BackupName.isPart(file) ? Stream.of(BackupName.ofPart(file)) : BackupName.of(file).stream())
+                .map(BackupName::began)
+                .collect(Collectors.toSet());
+        while (taken.contains(began)) {
+            began = began.plusSeconds(1);
+        }
+        return new BackupName(began, isCompressed);
     }
 
     private FileChannel openLock() throws IOException {
@@ -188,26 +197,6 @@ final class BackupDirectory {
             }
         } catch (OverlappingFileLockException e) {
             throw new IOException(busy, e);
-        }
-    }
-
-    private void removeUnfinished() throws IOException {
-        for (Path file : files()) {
-            String name = file.getFileName().toString();
-            if (name.endsWith(FileReplacement.PART)
-                    && began(name.substring(0, name.lastIndexOf('.'))).isPresent()) {
-                Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    private static void write(Path file, Content content) throws IOException {
-        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
-            content.writeTo(replacement.stream());
-            try (InputStream written = replacement.readBack()) {
-                long unused = new BackupReader(written).verify();
-            }
-            replacement.commit();
         }
     }
 
@@ -271,13 +260,5 @@ final class BackupDirectory {
 
     private boolean isPast(Backup backup) {
         return backup.began().isBefore(now.plus(CLOCK_SKEW));
-    }
-
-    private static Optional<Instant> began(String name) {
-        try {
-            return Optional.of(NAME.parse(name, Instant::from));
-        } catch (DateTimeException otherName) {
-            return Optional.empty();
-        }
     }
 }

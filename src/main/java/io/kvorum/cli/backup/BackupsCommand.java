@@ -93,7 +93,7 @@ public final class BackupsCommand {
             try (Input input = Input.open(file, console)) {
                 BackupReader backup = new BackupReader(input.stream());
                 console.println("verified " + Writing.keys(backup.verify()) + Writing.under(backup.prefix())
-                        + ", backed up at " + backup.created());
+                        + ", backed up at " + backup.header().created());
                 if (backup.isIncomplete()) {
                     throw CliException.incomplete("The backup is partial");
                 }

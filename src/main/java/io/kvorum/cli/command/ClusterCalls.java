@@ -1,5 +1,6 @@
 package io.kvorum.cli.command;
 
+import io.kvorum.cli.transfer.BackupPages;
 import io.kvorum.cli.transfer.Cluster;
 import io.kvorum.cli.transfer.Origin;
 import io.kvorum.cli.transfer.Pace;
@@ -21,7 +22,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /** The cluster of one command that moves many keys. Its connections end with the session. */
-public final class ClusterCalls implements Cluster {
+public final class ClusterCalls implements Cluster, BackupPages {
     private static final int PAGE_KEYS = 1000;
 
     private final Session session;
@@ -84,12 +85,28 @@ public final class ClusterCalls implements Cluster {
         Future<RawClient.Page> coming = raw.page(prefix, after, PAGE_KEYS, readQuorum, acceptsTooFewReplicas);
         return () -> {
             RawClient.Page page = session.await(coming);
-            if (page.partial()) {
-                whenPartial.run();
-                whenPartial = () -> {};
-            }
+            notePartial(page.partial());
             return page.json();
         };
+    }
+
+    @Override
+    public Supplier<byte[]> backupPage(Request request) {
+        JsonObject known = JsonObject.of("known", request.known(), "upTo", request.upTo());
+        Future<RawClient.BackupPage> coming = raw.backupPage(
+                request.prefix(), request.after(), request.limit(), readQuorum, acceptsTooFewReplicas, known);
+        return () -> {
+            RawClient.BackupPage page = session.await(coming);
+            notePartial(page.partial());
+            return page.lines().getBytes();
+        };
+    }
+
+    private void notePartial(boolean isPartial) {
+        if (isPartial) {
+            whenPartial.run();
+            whenPartial = () -> {};
+        }
     }
 
     @Override
@@ -108,11 +125,26 @@ public final class ClusterCalls implements Cluster {
         return client.count(prefix);
     }
 
+    /** About how many keys there are. Counting lists them all, so one node's own count is used where it tells and may be read. */
+    public Future<Long> estimateKeys(String prefix) {
+        if (!prefix.isEmpty()) {
+            return count(prefix);
+        }
+        return raw.health()
+                .map(health -> {
+                    long members = health.getLong("members");
+                    long n = health.getJsonObject("quorum").getLong("n");
+                    return health.getLong("keys") * members / Math.min(n, members);
+                })
+                .recover(unknown -> count(prefix));
+    }
+
     public KeyPage firstKey(String prefix) {
         return session.await(client.list(ListOptions.DEFAULT.prefix(prefix).limit(1)));
     }
 
     /** Which cluster answers. An older node does not say, and a proxy may hide the route; neither must cost a backup. */
+    @Override
     public Origin origin() {
         return origin(raw);
     }

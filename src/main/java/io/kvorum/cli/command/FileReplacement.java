@@ -43,6 +43,7 @@ public final class FileReplacement implements AutoCloseable {
     private final boolean isStrict;
 
     private boolean isReplaced;
+    private boolean isKept;
 
     private FileReplacement(Path file, Path next, FileChannel channel, boolean isStrict) {
         this.file = file;
@@ -73,8 +74,21 @@ public final class FileReplacement implements AutoCloseable {
         return new FileReplacement(file, next, create(next), false);
     }
 
+    /** Appends to the {@code NAME.part} of an earlier run. */
+    public static FileReplacement continued(Path named) throws IOException {
+        Path file = behindLinks(named.toAbsolutePath());
+        Path next = withSuffix(file, PART);
+        return new FileReplacement(
+                file, next, FileChannel.open(next, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS), false);
+    }
+
+    /** Where {@link #unlocked} writes the next version of a file. */
+    public static Path partOf(Path named) throws IOException {
+        return withSuffix(behindLinks(named.toAbsolutePath()), PART);
+    }
+
     /** A URI keeps the bytes of a name that the locale cannot spell. */
-    private static Path withSuffix(Path file, String suffix) {
+    public static Path withSuffix(Path file, String suffix) {
         return Path.of(URI.create(file.toUri() + suffix));
     }
 
@@ -121,6 +135,11 @@ public final class FileReplacement implements AutoCloseable {
     /** What has been written so far. */
     public InputStream readBack() throws IOException {
         return Files.newInputStream(next);
+    }
+
+    /** Leaves what has been written for a later run, instead of deleting it. */
+    public void keepPart() {
+        isKept = true;
     }
 
     public void commit(String text) throws IOException {
@@ -183,7 +202,7 @@ public final class FileReplacement implements AutoCloseable {
     public void close() throws IOException {
         channel.close();
         // After the move the name may be somebody else's lock.
-        if (!isReplaced) {
+        if (!isReplaced && !isKept) {
             Files.deleteIfExists(next);
         }
     }

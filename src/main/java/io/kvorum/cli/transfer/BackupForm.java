@@ -1,37 +1,86 @@
 package io.kvorum.cli.transfer;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.kvorum.json.fast.ByteScan;
+import io.kvorum.json.fast.Checksum;
+import io.kvorum.json.fast.FastJson;
+import io.kvorum.request.BackupPageJson;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
- * The form of a backup: a line that says so, a line for each key as an export has it, and a last line with their number and the
- * SHA-256 of all before. Each line ends with its own checksum, so that one from a pipe can be judged before it is written.
+ * The form of a backup: a {@linkplain BackupHeader line that says so}, a line for each key as an export has it, and a last line with
+ * their number and a {@linkplain BackupDigest digest} of all before. Each line ends with its own checksum, so that one from a pipe can be
+ * judged before it is written.
  *
- * <p>The first line names the {@code prefix}, {@code cluster} and {@code clusterId}, if the backup has them. Older versions ignore these
- * fields and restore the keys.
+ * <p>The line of a key may have its {@linkplain io.kvorum.request.KnownVersions version}. The member is called {@code clock}, because
+ * older commands ignore that one and refuse those that they do not know.
  *
  * <p>The last line of a partial backup says {@code "incomplete":true}. Versions that know no such backups refuse it as damaged.
  */
 final class BackupForm {
-    /** The first member of the first line; its value is the version of the form. */
+    /** The first member of the first line; its value is the number of the form. */
     static final String MARK = "kvorumBackup";
-
-    static final int VERSION = 1;
 
     /** How the last line begins, and no line of a key. */
     static final String END = "{\"keys\":";
 
+    /** What precedes the digits of a key's version. */
+    static final String VERSION = ",\"clock\":\"";
+
+    private static final byte[] END_BYTES = FastJson.ascii(END);
+    private static final byte[] VERSION_BYTES = FastJson.ascii(VERSION);
+    private static final byte[] KEY = FastJson.ascii("{\"key\":\"");
+
+    /** The digits of a version, and their closing quote. */
+    private static final int VERSION_LENGTH = BackupPageJson.VERSION_DIGITS + 1;
+
     private BackupForm() {}
 
-    static String end(long keys, boolean incomplete, String sha256) {
-        return END + keys + (incomplete ? ",\"incomplete\":true" : "") + ",\"sha256\":\"" + sha256 + "\"";
+    /** The last line, up to its checksum. */
+    static String end(long keys, boolean incomplete, String digestMember) {
+        return END + keys + (incomplete ? ",\"incomplete\":true," : ",") + digestMember;
     }
 
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
+    static boolean isEnd(byte[] line) {
+        return ByteScan.hasAt(line, 0, END_BYTES);
+    }
+
+    /** The line of a JSON object, whose last brace gives way to the checksum. */
+    static byte[] line(String object) {
+        byte[] bytes = object.getBytes(StandardCharsets.UTF_8);
+        return Checksum.seal(bytes, bytes.length - 1);
+    }
+
+    /** The line of a key that a {@linkplain BackupPageJson page} has between these indexes. */
+    static byte[] line(byte[] page, int from, int to) {
+        int digits = to - 1 - VERSION_LENGTH;
+        int entry = digits - BackupPageJson.VERSION.length() - from;
+        int open = entry + VERSION_BYTES.length + VERSION_LENGTH;
+        byte[] line = Arrays.copyOfRange(page, from, from + open + Checksum.SUFFIX_LENGTH);
+        System.arraycopy(VERSION_BYTES, 0, line, entry, VERSION_BYTES.length);
+        System.arraycopy(page, digits, line, open - VERSION_LENGTH, VERSION_LENGTH);
+        Checksum.sealInPlace(line, 0, open);
+        return line;
+    }
+
+    /** Appends the digits of the key's version, or zeros if the line has none. */
+    static void putVersion(byte[] line, FastJson digits) {
+        int from = line.length - Checksum.SUFFIX_LENGTH - VERSION_LENGTH;
+        if (from > VERSION_BYTES.length && ByteScan.hasAt(line, from - VERSION_BYTES.length, VERSION_BYTES)) {
+            digits.put(line, from, from + BackupPageJson.VERSION_DIGITS);
+        } else {
+            digits.put(FastJson.ascii(HexFormat.of().toHexDigits(0L)));
         }
+    }
+
+    /** @throws BackupReader.DamagedException if the line does not begin with a key */
+    static String key(byte[] line) throws BackupReader.DamagedException {
+        int end = ByteScan.hasAt(line, 0, KEY) ? ByteScan.closingQuote(line, KEY.length, line.length) : 0;
+        String key = RawJson.textOfMember(new String(line, 0, end, StandardCharsets.UTF_8) + "\"}", "key");
+        if (key == null) {
+            throw new BackupReader.DamagedException("a line has no key");
+        }
+        return key;
     }
 }

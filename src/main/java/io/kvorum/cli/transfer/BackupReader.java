@@ -1,29 +1,29 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.json.fast.Checksum;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.ZipException;
 
 /** Reads a {@linkplain BackupForm backup}, and finds out on the way whether it is whole and unchanged. */
 public final class BackupReader implements Items {
-    private static final int TAIL_BYTES = 256;
+    private static final int TAIL_BYTES = 512;
+    private static final byte[] LINE_END = {'\n'};
     private static final Pattern LAST_LINE =
-            Pattern.compile("\n(" + Pattern.quote(BackupForm.END) + "(\\d{1,18}),.*)$");
+            Pattern.compile("(?:^|\n)(" + Pattern.quote(BackupForm.END) + "(\\d{1,18}),.*)$");
 
     private final Lines lines;
-    private final MessageDigest digest = BackupForm.sha256();
-    private final String header;
+    private final BackupHeader header;
+    private final BackupDigest digest;
     private final String wanted;
     private long keys;
     private boolean ended;
@@ -42,25 +42,19 @@ public final class BackupReader implements Items {
         if (first == null) {
             throw new DamagedException("the file is empty, so it is not a backup");
         }
-        String begins = "{\"" + BackupForm.MARK + "\":";
-        header = new String(first, StandardCharsets.UTF_8);
-        if (!header.startsWith(begins)) {
-            throw new DamagedException("the file is not a backup. Use \"kvorum import\" for other formats");
-        }
-        if (!header.startsWith(begins + BackupForm.VERSION + ",")) {
-            throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
-        }
+        header = BackupHeader.read(new String(first, StandardCharsets.UTF_8));
+        digest = header.digest().begin();
         check(first);
         count(first);
     }
 
-    /** The prefix that the backup was made with; empty if it covers the whole cluster. */
-    public String prefix() {
-        return Objects.requireNonNullElse(RawJson.textOfMember(header, "prefix"), "");
+    public BackupHeader header() {
+        return header;
     }
 
-    public Origin origin() {
-        return Origin.of(RawJson.textOfMember(header, "cluster"), RawJson.textOfMember(header, "clusterId"));
+    /** The prefix that the backup was made with; empty if it covers the whole cluster. */
+    public String prefix() {
+        return header.prefix();
     }
 
     /**
@@ -69,10 +63,10 @@ public final class BackupReader implements Items {
      * @throws DamagedException when that line is missing or was changed
      */
     public static long statedKeys(Path file) throws IOException {
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-            channel.position(Math.max(0, channel.size() - TAIL_BYTES));
-            byte[] tail = Channels.newInputStream(channel).readNBytes(TAIL_BYTES);
-            Matcher end = LAST_LINE.matcher(new String(tail, StandardCharsets.UTF_8));
+        try (FileChannel channel = FileChannel.open(file)) {
+            byte[] tail = ResumePoint.read(channel, Math.max(0, channel.size() - TAIL_BYTES), TAIL_BYTES);
+            byte[] text = GzipBlocks.isFormatOf(channel) ? GzipBlocks.lastContent(tail) : tail;
+            Matcher end = LAST_LINE.matcher(new String(text, StandardCharsets.UTF_8));
             byte[] line = end.find() ? end.group(1).getBytes(StandardCharsets.UTF_8) : null;
             if (line == null || !Checksum.matches(line, 0, line.length)) {
                 throw new DamagedException("the backup's last line is missing or corrupt");
@@ -81,9 +75,26 @@ public final class BackupReader implements Items {
         }
     }
 
-    /** When the backup began, for people. */
-    public String created() {
-        return RawJson.textOfMember(header, "created");
+    /**
+     * Cuts an unfinished backup to where it can be continued, and reads what remains. The last whole line or block goes too, because it
+     * may be the end of a backup that was killed while it was verified.
+     *
+     * @throws DamagedException when what remains is not intact
+     */
+    public static BackupWriter.Beginning cutToContinue(FileChannel file) throws IOException {
+        file.truncate(
+                GzipBlocks.isFormatOf(file)
+                        ? GzipBlocks.lastBlockOf(file)
+                        : ResumePoint.afterLineEnd(file, Math.max(0, ResumePoint.afterLineEnd(file, file.size()) - 1)));
+        BackupReader reader = new BackupReader(Channels.newInputStream(file.position(0)));
+        byte[] last = null;
+        for (byte[] line = reader.read(); line != null; line = reader.read()) {
+            reader.check(line);
+            reader.count(line);
+            reader.keys++;
+            last = line;
+        }
+        return new BackupWriter.Beginning(reader.digest, reader.keys, last == null ? null : BackupForm.key(last));
     }
 
     /**
@@ -116,7 +127,8 @@ public final class BackupReader implements Items {
         return null;
     }
 
-    private byte[] nextLine() throws IOException {
+    /** The line of the next key, with its checksum; null at the end. */
+    byte[] nextLine() throws IOException {
         if (ended) {
             return null;
         }
@@ -125,20 +137,20 @@ public final class BackupReader implements Items {
             throw new DamagedException("the backup is truncated after " + keys + " keys");
         }
         check(line);
-        String start = new String(line, 0, Math.min(line.length, 200), StandardCharsets.UTF_8);
-        if (!start.startsWith(BackupForm.END)) {
+        if (!BackupForm.isEnd(line)) {
             count(line);
             keys++;
             return line;
         }
         ended = true;
-        String sha256 = HexFormat.of().formatHex(digest.digest());
-        incomplete = start.startsWith(BackupForm.end(keys, true, sha256));
-        if (!incomplete && !start.startsWith(BackupForm.end(keys, false, sha256))) {
+        String end = new String(line, StandardCharsets.UTF_8);
+        String member = digest.member();
+        incomplete = end.startsWith(BackupForm.end(keys, true, member));
+        if (!incomplete && !end.startsWith(BackupForm.end(keys, false, member))) {
             throw new DamagedException("the backup is corrupt. Some lines are missing or out of order; " + keys
                     + (keys == 1 ? " key was read" : " keys were read"));
         }
-        if (lines.next() != null) {
+        if (read() != null) {
             throw new DamagedException("the backup has extra data after its end marker");
         }
         return null;
@@ -146,7 +158,12 @@ public final class BackupReader implements Items {
 
     /** On its way through Windows a backup may have got other line ends. */
     private byte[] read() throws IOException {
-        byte[] line = lines.next();
+        byte[] line;
+        try {
+            line = lines.next();
+        } catch (EOFException | ZipException e) {
+            throw new DamagedException("the compressed backup is truncated or corrupt after " + keys + " keys");
+        }
         boolean hasReturn = line != null && line.length > 0 && line[line.length - 1] == '\r';
         return hasReturn ? Arrays.copyOf(line, line.length - 1) : line;
     }
@@ -161,8 +178,8 @@ public final class BackupReader implements Items {
     }
 
     private void count(byte[] line) {
-        digest.update(line);
-        digest.update((byte) '\n');
+        digest.update(line, line.length);
+        digest.update(LINE_END, 1);
     }
 
     @Override

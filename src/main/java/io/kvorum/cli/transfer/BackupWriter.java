@@ -1,40 +1,82 @@
 package io.kvorum.cli.transfer;
 
-import io.kvorum.json.fast.Checksum;
+import io.kvorum.json.fast.FastJson;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 
-/** Writes a {@linkplain BackupForm backup}. */
+/**
+ * Writes a {@linkplain BackupForm backup}. Each write to its stream consists of whole lines, and the last line has one of its own, which
+ * {@link GzipBlocks} relies on.
+ */
 public final class BackupWriter implements Sink {
+    private static final int BLOCK_BYTES = 256 << 10;
+
     private final OutputStream out;
-    private final MessageDigest digest = BackupForm.sha256();
+    private final BackupDigest digest;
+    private final String resumesAfter;
+    private final FastJson block = new FastJson(2 * BLOCK_BYTES);
     private long keys;
+    private long bytes;
     private boolean incomplete;
 
-    /**
-     * Begins a backup.
-     *
-     * @param created the moment, for people
-     * @param prefix what all its keys begin with; empty for a backup of the whole cluster
-     */
-    public BackupWriter(OutputStream out, String created, String prefix, Origin origin) throws IOException {
+    /** What an unfinished backup holds. It can be continued once. */
+    public static final class Beginning {
+        private final BackupDigest digest;
+        private final long keys;
+        private final String lastKey;
+
+        Beginning(BackupDigest digest, long keys, String lastKeyOrNull) {
+            this.digest = digest;
+            this.keys = keys;
+            this.lastKey = lastKeyOrNull;
+        }
+
+        public long keys() {
+            return keys;
+        }
+    }
+
+    /** Begins a backup. */
+    public BackupWriter(OutputStream out, BackupHeader header) {
+        this(out, new Beginning(header.digest().begin(), 0, null));
+        add(BackupForm.line(header.json()));
+    }
+
+    /** Continues a backup, whose beginning the stream appends to. */
+    public BackupWriter(OutputStream out, Beginning beginning) {
         this.out = out;
-        line("{\"" + BackupForm.MARK + "\":" + BackupForm.VERSION + ",\"created\":" + RawJson.string(created)
-                + (prefix.isEmpty() ? "" : ",\"prefix\":" + RawJson.string(prefix))
-                + (origin.isKnown()
-                        ? ",\"cluster\":" + RawJson.string(origin.name()) + ",\"clusterId\":"
-                                + RawJson.string(origin.id())
-                        : "")
-                + "}");
+        this.digest = beginning.digest;
+        this.keys = beginning.keys;
+        this.resumesAfter = beginning.lastKey;
+    }
+
+    /** The last key that an earlier run wrote; null if there is none. */
+    String resumesAfter() {
+        return resumesAfter;
+    }
+
+    /** How many keys the backup has, including those of earlier runs. */
+    public long keys() {
+        return keys;
+    }
+
+    /** The length of the lines of this run. */
+    long bytes() {
+        return bytes;
     }
 
     @Override
     public void entry(String json) throws IOException {
-        line(json);
+        entry(BackupForm.line(json));
+    }
+
+    /** Takes the line of a key, with its checksum. */
+    void entry(byte[] line) throws IOException {
+        add(line);
         keys++;
+        if (block.length() >= BLOCK_BYTES) {
+            flush();
+        }
     }
 
     @Override
@@ -50,17 +92,24 @@ public final class BackupWriter implements Sink {
     /** Without its last line it is no backup. */
     @Override
     public void end() throws IOException {
-        line(BackupForm.end(keys, incomplete, HexFormat.of().formatHex(digest.digest())) + "}");
+        flush();
+        add(BackupForm.line(BackupForm.end(keys, incomplete, digest.member()) + "}"));
+        flush();
+    }
+
+    /** Writes the lines that it has collected. */
+    public void flush() throws IOException {
+        if (block.length() > 0) {
+            digest.update(block.bytes(), block.length());
+            out.write(block.bytes(), 0, block.length());
+            block.clear();
+        }
         out.flush();
     }
 
-    private void line(String object) throws IOException {
-        byte[] bytes = object.getBytes(StandardCharsets.UTF_8);
-        // The checksum takes the place of the last brace.
-        byte[] sealed = Checksum.seal(bytes, bytes.length - 1);
-        digest.update(sealed);
-        digest.update((byte) '\n');
-        out.write(sealed);
-        out.write('\n');
+    private void add(byte[] line) {
+        block.put(line);
+        block.put('\n');
+        bytes += line.length + 1;
     }
 }

@@ -19,6 +19,7 @@ final class FastEntry extends FastReader {
     private static final byte[] BASE64 = ascii(",\"valueBase64\":");
     private static final byte[] CONTENT_TYPE = ascii(",\"contentType\":");
     private static final byte[] EXPIRES = ascii(",\"expires\":");
+    private static final byte[] VERSION = ascii(",\"clock\":");
     private static final byte[] CHECKSUM = ascii(",\"checksum\":");
 
     private FastEntry(byte[] json) {
@@ -44,6 +45,7 @@ final class FastEntry extends FastReader {
         skipMember(CONTENT_TYPE);
         skipMember(EXPIRES);
         int valueLength = at - valueFrom;
+        skipMember(VERSION);
         skipMember(CHECKSUM);
         require(took('}') && at == to);
 

@@ -70,6 +70,7 @@ final class Patience {
 
     /** Something went on. */
     void moved() {
+        answered = true;
         failures = 0;
         restedMillis = 0;
     }

@@ -41,7 +41,7 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
         }
     }
 
-    private static byte[] read(FileChannel file, long from, int length) throws IOException {
+    static byte[] read(FileChannel file, long from, int length) throws IOException {
         return Channels.newInputStream(file.position(from)).readNBytes(length);
     }
 
@@ -55,7 +55,7 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
     }
 
     /** The place after the last line end before this one; 0 when there is none. */
-    private static long afterLineEnd(FileChannel file, long before) throws IOException {
+    static long afterLineEnd(FileChannel file, long before) throws IOException {
         long to = before;
         while (to > 0) {
             int length = (int) Math.min(BLOCK, to);

@@ -1,6 +1,7 @@
 package io.kvorum.cli.transfer;
 
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -32,7 +33,7 @@ final class TextSource {
         BufferedInputStream source = new BufferedInputStream(in, 1 << 16);
         int[] first = first(source);
         if (first[0] == 0x1f && first[1] == 0x8b) {
-            return utf8(new GZIPInputStream(source, 1 << 16), encoding);
+            return utf8(new GZIPInputStream(new NeverIdle(source), 1 << 16), encoding);
         }
         if (begins(first, 'P', 'K', 3, 4) || begins(first, 0xd0, 0xcf, 0x11, 0xe0)) {
             throw new IOException("the file is a spreadsheet or an archive, not text. Save the sheet as \"CSV UTF-8\"");
@@ -80,6 +81,18 @@ final class TextSource {
             return StandardCharsets.UTF_16LE;
         }
         return begins(first, 0xfe, 0xff) || (first[0] == 0 && first[1] > 0) ? StandardCharsets.UTF_16BE : null;
+    }
+
+    /** Before Java 23, a gzip stream ends after any member at which its source has nothing available, as a pipe may at any time. */
+    private static final class NeverIdle extends FilterInputStream {
+        NeverIdle(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int available() {
+            return 1;
+        }
     }
 
     /** Text of another encoding, written again in UTF-8 while it is read. */

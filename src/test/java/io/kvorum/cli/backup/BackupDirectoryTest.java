@@ -3,9 +3,11 @@ package io.kvorum.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.cli.transfer.BackupWriter;
+import io.kvorum.cli.transfer.BackupDigest;
+import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.Origin;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,25 +25,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupDirectoryTest {
     private static final Origin PROD = new Origin("prod", "1");
-    private static final BackupDirectory.Content WHOLE = backup("", "a");
+    private static final NewBackup WHOLE = backup("", "a");
 
     private final List<String> warnings = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
-    private static BackupDirectory.Content backup(String prefix, String... keys) {
+    private static NewBackup backup(String prefix, String... keys) {
         return backup(PROD, prefix, keys);
     }
 
-    private static BackupDirectory.Content backup(Origin origin, String prefix, String... keys) {
-        return out -> {
-            BackupWriter writer = new BackupWriter(out, "now", prefix, origin);
+    private static NewBackup backup(Origin origin, String prefix, String... keys) {
+        return backup(origin, prefix, (writer, predecessor, formerKeys) -> {
             for (String key : keys) {
                 writer.entry("{\"key\":\"" + key + "\",\"value\":1}");
             }
             writer.end();
-        };
+        });
+    }
+
+    private static NewBackup backup(Origin origin, String prefix, NewBackup.Content content) {
+        return new NewBackup(
+                new BackupHeader(BackupDigest.Kind.XXH3, "now", prefix, origin, null), false, true, content);
     }
 
     private BackupDirectory on(int day) {
@@ -48,7 +55,7 @@ class BackupDirectoryTest {
                 directory, Instant.parse("2029-12-31T02:00:00Z").plus(Duration.ofDays(day)));
     }
 
-    private Path add(int day, BackupDirectory.Content content) throws IOException {
+    private Path add(int day, NewBackup content) throws IOException {
         return on(day).add(content, 2, warnings::add).file();
     }
 
@@ -77,12 +84,12 @@ class BackupDirectoryTest {
     @Test
     void a_run_that_fails_or_writes_a_damaged_file_removes_nothing() throws IOException {
         List<Path> good = List.of(add(1, WHOLE), add(2, WHOLE));
-        assertThatThrownBy(() -> add(3, out -> {
+        assertThatThrownBy(() -> add(3, backup(PROD, "", (writer, predecessor, formerKeys) -> {
+                    writer.entry("{\"key\":\"a\",\"value\":1}");
                     throw new IOException("No space left on device");
-                }))
+                })))
                 .hasMessageContaining("No space");
-        assertThatThrownBy(() ->
-                        add(4, out -> new BackupWriter(out, "now", "", PROD).entry("{\"key\":\"a\",\"value\":1}")))
+        assertThatThrownBy(() -> add(4, backup(PROD, "", (writer, predecessor, formerKeys) -> writer.flush())))
                 .hasMessageContaining("is truncated after");
         assertThat(files()).isEqualTo(good);
     }
@@ -105,7 +112,26 @@ class BackupDirectoryTest {
         Path other = Files.createFile(directory.resolve("monday.backup.part"));
         Path added = add(4, WHOLE);
         assertThat(files()).containsExactly(good, damaged, added, other);
-        assertThat(warnings).singleElement().asString().contains("20300103", "cannot be read");
+        assertThat(warnings).hasSize(2).allSatisfy(warning -> assertThat(warning)
+                .contains("20300103", "cannot be read"));
+    }
+
+    @Test
+    void compressed_backups_rotate_with_the_others_unless_a_user_has_compressed_them() throws IOException {
+        Path first = add(1, WHOLE);
+        Path archived = Path.of(first + ".gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(archived))) {
+            Files.copy(first, out);
+        }
+        Files.delete(first);
+        NewBackup compressed = new NewBackup(WHOLE.header(), true, true, WHOLE.content());
+        add(2, compressed);
+        Path plain = add(3, WHOLE);
+        Path newest = add(4, compressed);
+        assertThat(files()).containsExactly(archived, plain, newest);
+        assertThat(newest).hasFileName("kvorum-20300104T020000Z.backup.gz");
+        assertThat(keyCounts(on(4).list())).isEqualTo("1 1");
+        assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -119,10 +145,10 @@ class BackupDirectoryTest {
 
     @Test
     void a_second_run_at_the_same_time_is_refused() throws IOException {
-        Path first = add(1, out -> {
+        Path first = add(1, backup(PROD, "", (writer, predecessor, formerKeys) -> {
             assertThatThrownBy(() -> add(1, WHOLE)).hasMessageContaining("another backup");
-            WHOLE.writeTo(out);
-        });
+            writer.end();
+        }));
         assertThat(files()).containsExactly(first);
     }
 
@@ -140,7 +166,7 @@ class BackupDirectoryTest {
 
     @Test
     void a_cluster_without_an_id_removes_nothing_and_its_newest_backup_is_restored() throws IOException {
-        BackupDirectory.Content unknown = backup(Origin.UNKNOWN, "", "a");
+        NewBackup unknown = backup(Origin.UNKNOWN, "", "a");
         List<Path> all = List.of(add(1, unknown), add(2, unknown), add(3, unknown));
         assertThat(files()).isEqualTo(all);
         assertThat(candidates()).containsExactly(all.get(2));

@@ -39,7 +39,7 @@ class BackupUnitTest extends CliTest {
     @Test
     void the_command_of_the_service_makes_a_backup_and_its_metric() throws IOException {
         String command = setting("ExecStart").split("kvorum.jar ", -1)[1];
-        for (String variable : List.of("BACKUP_DIR", "BACKUP_KEEP")) {
+        for (String variable : List.of("BACKUP_DIR", "BACKUP_KEEP", "BACKUP_COMPRESS")) {
             command = command.replace("${" + variable + "}", setting("Environment=" + variable));
         }
         for (String state : setting("StateDirectory").split(" ", -1)) {

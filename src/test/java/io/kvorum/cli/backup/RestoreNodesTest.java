@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.cli.CliTest;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.Session;
+import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.cli.transfer.Cluster;
@@ -73,7 +74,7 @@ class RestoreNodesTest extends CliTest {
 
     private void save(List<String> entries) throws IOException {
         try (OutputStream out = Files.newOutputStream(Path.of(backup))) {
-            BackupWriter writer = new BackupWriter(out, "2030-12-24T02:00:00Z", "", Origin.UNKNOWN);
+            BackupWriter writer = new BackupWriter(out, new BackupHeader("2030-12-24T02:00:00Z", "", Origin.UNKNOWN));
             for (String entry : entries) {
                 writer.entry(entry);
             }

@@ -9,6 +9,7 @@ import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.Session;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Progress;
+import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.cli.transfer.Cluster;
@@ -269,7 +270,7 @@ class TransferCommandsTest {
         String ended = "{\"key\":\"lock:nightly\",\"value\":\"yesterday\",\"expires\":\"2020-01-01T00:00:00.000Z\"}";
         Path backup = directory.resolve("backup");
         try (OutputStream out = Files.newOutputStream(backup)) {
-            BackupWriter writer = new BackupWriter(out, "2019-12-31T23:59:50Z", "", Origin.UNKNOWN);
+            BackupWriter writer = new BackupWriter(out, new BackupHeader("2019-12-31T23:59:50Z", "", Origin.UNKNOWN));
             writer.entry(ended);
             writer.end();
         }

@@ -22,7 +22,7 @@ class BackupTest {
 
     private static byte[] backup() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BackupWriter writer = new BackupWriter(out, "2026-12-24T20:15:30Z", "", Origin.UNKNOWN);
+        BackupWriter writer = new BackupWriter(out, new BackupHeader("2026-12-24T20:15:30Z", "", Origin.UNKNOWN));
         for (String entry : ENTRIES) {
             writer.entry(entry);
         }
@@ -93,7 +93,7 @@ class BackupTest {
     @Test
     void another_file_and_a_newer_form_are_refused_as_such() {
         assertThatThrownBy(() -> verify("{\"key\":\"a\",\"value\":1}\n")).hasMessageContaining("kvorum import");
-        byte[] newer = "{\"kvorumBackup\":2,\"created\":\"\"".getBytes(UTF_8);
+        byte[] newer = "{\"kvorumBackup\":3,\"created\":\"\"".getBytes(UTF_8);
         assertThatThrownBy(() -> reader(Checksum.seal(newer, newer.length))).hasMessageContaining("newer version");
     }
 }

@@ -191,7 +191,7 @@ class RunsTest {
     @Test
     void what_comes_before_the_damage_of_a_backup_is_written_and_counted() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BackupWriter writer = new BackupWriter(out, "now", "", Origin.UNKNOWN);
+        BackupWriter writer = new BackupWriter(out, new BackupHeader("now", "", Origin.UNKNOWN));
         for (String line : lines(0, 3).lines().toList()) {
             writer.entry(line);
         }

@@ -1,0 +1,81 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.command.FileReplacement;
+import io.kvorum.cli.transfer.Predecessor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Writes a backup to a file that the user has named. What an interrupted run has left becomes its {@link Predecessor}, and is not appended
+ * to: whoever stops an application and then runs the command again expects a backup of its last writes.
+ */
+final class NamedBackup {
+    /** Frees the usual name. Both files stay if this run is interrupted too, and the next one uses the longer. */
+    private static final String SET_ASIDE = ".old";
+
+    private final NewBackup backup;
+    private final Consumer<String> tell;
+
+    NamedBackup(NewBackup backup, Consumer<String> tell) {
+        this.backup = backup;
+        this.tell = tell;
+    }
+
+    void writeTo(Path file) throws IOException {
+        Path part = FileReplacement.partOf(file);
+        Path aside = FileReplacement.withSuffix(part, SET_ASIDE);
+        setAsideLongest(part, aside);
+        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
+            backup.fill(
+                    replacement, backup.beginIn(replacement.stream()), predecessor(aside, part), OptionalLong.empty());
+            replacement.commit();
+        } catch (IOException e) {
+            Files.deleteIfExists(aside);
+            throw e;
+        }
+        Files.deleteIfExists(aside);
+    }
+
+    private void setAsideLongest(Path part, Path aside) throws IOException {
+        List<Unfinished> usable = new ArrayList<>();
+        for (Path file : List.of(part, aside)) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                Unfinished left = Unfinished.read(file);
+                if (!left.hasSameKeysAs(backup)) {
+                    left.discard(left.difference(backup), tell);
+                } else if (!backup.hasVersions()) {
+                    left.discard("the cluster cannot tell which keys have changed since", tell);
+                } else {
+                    usable.add(left);
+                }
+            }
+        }
+        usable.sort(Comparator.comparingLong(Unfinished::bytes));
+        if (!usable.isEmpty() && usable.get(usable.size() - 1).file().equals(part)) {
+            Files.deleteIfExists(aside);
+            Files.move(part, aside);
+        }
+    }
+
+    /** @param own a file that this run has created */
+    private Predecessor predecessor(Path aside, Path own) throws IOException {
+        if (!Files.exists(aside)) {
+            return Predecessor.none();
+        }
+        Unfinished left = Unfinished.read(aside);
+        // In a shared directory, anybody could have put forged values there.
+        if (!Files.getOwner(aside).equals(Files.getOwner(own))) {
+            left.discard("it belongs to another user", tell);
+            return Predecessor.none();
+        }
+        tell.accept("resuming an unfinished backup. Its values are read again only if they have changed");
+        return Predecessor.unfinished(aside);
+    }
+}

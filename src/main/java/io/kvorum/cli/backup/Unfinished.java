@@ -1,0 +1,64 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.transfer.BackupHeader;
+import io.kvorum.cli.transfer.BackupReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/**
+ * The file that an interrupted backup has left.
+ *
+ * @param header null if the file is a link, or does not begin as a backup
+ * @param modified when it was last written
+ */
+record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) {
+    static Unfinished read(Path file) throws IOException {
+        BasicFileAttributes attributes =
+                Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        return new Unfinished(
+                file,
+                attributes.isRegularFile() ? headerOrNull(file) : null,
+                attributes.size(),
+                attributes.lastModifiedTime().toInstant());
+    }
+
+    private static BackupHeader headerOrNull(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new BackupReader(in).header();
+        } catch (IOException unreadable) {
+            return null;
+        }
+    }
+
+    String name() {
+        return file.getFileName().toString();
+    }
+
+    boolean hasSameKeysAs(NewBackup backup) {
+        return header != null && header.hasSameKeysAs(backup.header());
+    }
+
+    /** Why it is of no use to a backup, if it does not have the same keys. */
+    String difference(NewBackup backup) {
+        if (header == null) {
+            return "it cannot be read";
+        }
+        return header.origin().isKnown() && backup.header().origin().isKnown()
+                ? "it is of another cluster or prefix"
+                : "it may be of another cluster";
+    }
+
+    /** Deletes it, and says so unless it was empty. */
+    void discard(String reason, Consumer<String> tell) throws IOException {
+        Files.deleteIfExists(file);
+        if (bytes > 0) {
+            tell.accept("warning: discarded the unfinished backup " + name() + ", because " + reason);
+        }
+    }
+}

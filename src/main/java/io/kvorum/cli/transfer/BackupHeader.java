@@ -1,0 +1,57 @@
+package io.kvorum.cli.transfer;
+
+import io.kvorum.cli.transfer.BackupReader.DamagedException;
+import java.util.Objects;
+
+/**
+ * The first line of a backup. Older commands ignore the members that they do not know.
+ *
+ * @param digest is written as the number of the form
+ * @param created when the backup began, for people
+ * @param prefix what all its keys begin with; empty for a backup of the whole cluster
+ * @param readQuorum as it was asked for; null for the cluster's default
+ */
+public record BackupHeader(BackupDigest.Kind digest, String created, String prefix, Origin origin, String readQuorum) {
+    private static final String BEGINS = "{\"" + BackupForm.MARK + "\":";
+
+    /** The header of a backup that every release can read, taken with the default quorum. */
+    public BackupHeader(String created, String prefix, Origin origin) {
+        this(BackupDigest.Kind.SHA_256, created, prefix, origin, null);
+    }
+
+    /** @throws DamagedException if the line begins no backup, or one that this version cannot read */
+    static BackupHeader read(String line) throws DamagedException {
+        if (!line.startsWith(BEGINS)) {
+            throw new DamagedException("the file is not a backup. Use \"kvorum import\" for other formats");
+        }
+        for (BackupDigest.Kind digest : BackupDigest.Kind.values()) {
+            if (line.startsWith(BEGINS + digest.form() + ",")) {
+                return new BackupHeader(
+                        digest,
+                        RawJson.textOfMember(line, "created"),
+                        Objects.requireNonNullElse(RawJson.textOfMember(line, "prefix"), ""),
+                        Origin.of(RawJson.textOfMember(line, "cluster"), RawJson.textOfMember(line, "clusterId")),
+                        RawJson.textOfMember(line, "r"));
+            }
+        }
+        throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
+    }
+
+    /** Whether both are known to be of the same keys: of one cluster, and of one prefix. */
+    public boolean hasSameKeysAs(BackupHeader other) {
+        return origin.isKnown() && origin.equals(other.origin) && prefix.equals(other.prefix);
+    }
+
+    String json() {
+        return BEGINS + digest.form() + member("created", created)
+                + member("prefix", prefix.isEmpty() ? null : prefix)
+                + member("cluster", origin.name())
+                + member("clusterId", origin.id())
+                + member("r", readQuorum)
+                + "}";
+    }
+
+    private static String member(String name, String textOrNull) {
+        return textOrNull == null ? "" : ",\"" + name + "\":" + RawJson.string(textOrNull);
+    }
+}

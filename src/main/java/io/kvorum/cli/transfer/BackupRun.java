@@ -1,0 +1,162 @@
+package io.kvorum.cli.transfer;
+
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/**
+ * Takes the keys of a backup out of a cluster, page by page: the next one is on its way while one is written. The nodes keep no state for
+ * it, so it goes on at any node, also after all of them have restarted.
+ */
+public final class BackupRun {
+    private static final int FIRST_PAGE_KEYS = 1_000;
+
+    private final Cluster cluster;
+    private final BackupPages pages;
+    private final String prefix;
+    private final Report report;
+    private final Patience patience;
+    private final Origin origin;
+    private final boolean hasVersions;
+
+    /** Asks the cluster who it is and what it can do. Nothing has been written yet, so that waits only briefly for a cluster in trouble. */
+    public BackupRun(Cluster cluster, BackupPages pages, String prefix, Report report) {
+        this.cluster = cluster;
+        this.pages = pages;
+        this.prefix = prefix;
+        this.report = report;
+        Patience brief = new Patience(cluster, report);
+        this.origin = ask(brief, pages::origin);
+        this.hasVersions = ask(brief, this::probe);
+        this.patience = Patience.forRestarts(cluster, report);
+        patience.moved();
+    }
+
+    /** Older nodes lack the route, a cluster refuses it during an upgrade, and a proxy may hide it. None of that must cost a backup. */
+    private boolean probe() {
+        try {
+            byte[] unused = pages.backupPage(new BackupPages.Request(prefix, null, 1, "", ""))
+                    .get();
+            return true;
+        } catch (KvClientException e) {
+            boolean isOutage = e instanceof UnavailableException || e instanceof UnknownOutcomeException;
+            if (isOutage && (e.status() < 200 || e.status() >= 500)) {
+                throw e;
+            }
+            String unused = cluster.page(prefix, null).get();
+            return false;
+        }
+    }
+
+    private static <T> T ask(Patience patience, Supplier<T> call) {
+        return patience.ask(() -> call, call);
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    /** Whether the cluster tells the versions of keys, without which no predecessor can be used. */
+    public boolean hasVersions() {
+        return hasVersions;
+    }
+
+    /** Writes all keys that the backup does not have yet, and its end. */
+    public void writeTo(BackupWriter backup, Predecessor predecessor, Pace pace) throws IOException {
+        if (hasVersions) {
+            copy(backup, predecessor, pace);
+            requireSameCluster();
+            backup.end();
+        } else {
+            long unused = new ExportRun(cluster, new Paced(backup, pace), patience)
+                    .run(prefix, backup.resumesAfter(), backup);
+            requireSameCluster();
+        }
+    }
+
+    private void copy(BackupWriter backup, Predecessor predecessor, Pace pace) throws IOException {
+        Asked asked = new Asked(predecessor, backup.resumesAfter(), FIRST_PAGE_KEYS);
+        while (asked != null) {
+            byte[] response = asked.await();
+            BackupPage page = BackupPage.read(response, asked.window.lines());
+            asked = page.next() == null
+                    ? null
+                    : new Asked(
+                            predecessor,
+                            page.next(),
+                            nextLimit(asked.request.limit(), page.lines().size()));
+            if (page.incomplete()) {
+                backup.markIncomplete();
+            }
+            for (byte[] line : page.lines()) {
+                backup.entry(line);
+            }
+            report.moved(backup.keys());
+            pace.advanced(response.length);
+        }
+    }
+
+    /** The replicas list as many keys as are asked for, even if the page has room for few of their values. */
+    private static int nextLimit(int limit, int received) {
+        return Math.min(Predecessor.WINDOW_KEYS, received == limit ? 2 * limit : received + received / 16 + 16);
+    }
+
+    /** If the nodes came back empty from a restart, the run would pass for a whole backup of the former cluster. */
+    private void requireSameCluster() throws IOException {
+        Origin now = ask(patience, pages::origin);
+        if (origin.isKnown() && now.isKnown() && !origin.equals(now)) {
+            throw new IOException("the cluster id changed during the backup. Check that no node has lost its data,"
+                    + " and that all --server addresses belong to the same cluster");
+        }
+    }
+
+    /** A page that is on its way. */
+    private final class Asked {
+        private final Predecessor.Window window;
+        private final BackupPages.Request request;
+        private final Supplier<byte[]> coming;
+
+        Asked(Predecessor predecessor, String after, int limit) throws IOException {
+            window = predecessor.after(after);
+            request = new BackupPages.Request(prefix, after, limit, window.versions(), window.upTo());
+            coming = pages.backupPage(request);
+        }
+
+        byte[] await() {
+            byte[] response = patience.ask(() -> pages.backupPage(request), coming);
+            patience.moved();
+            return response;
+        }
+    }
+
+    /** Makes an export keep to the rate limit, and count the keys of earlier runs too. */
+    private final class Paced implements Report {
+        private final BackupWriter backup;
+        private final Pace pace;
+        private long reportedBytes;
+
+        Paced(BackupWriter backup, Pace pace) {
+            this.backup = backup;
+            this.pace = pace;
+        }
+
+        @Override
+        public void refused(long line, String reason) {
+            report.refused(line, reason);
+        }
+
+        @Override
+        public void waiting(String reason) {
+            report.waiting(reason);
+        }
+
+        @Override
+        public void moved(long keys) {
+            report.moved(backup.keys());
+            pace.advanced(backup.bytes() - reportedBytes);
+            reportedBytes = backup.bytes();
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.kvorum.cli.backup;
+
+import io.kvorum.cli.transfer.BackupDigest;
+import io.kvorum.cli.transfer.BackupHeader;
+import io.kvorum.cli.transfer.BackupPages;
+import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.cli.transfer.BackupRun;
+import io.kvorum.cli.transfer.Cluster;
+import io.kvorum.cli.transfer.Item;
+import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Report;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** Runs backups as the command does, and lets a test watch and interrupt them. */
+public final class BackupJob {
+    /** The keys whose values the last run received. */
+    public final List<String> read = new ArrayList<>();
+    /** What the last run said. */
+    public final List<String> told = new ArrayList<>();
+    /** Gets the number of each page, from 1, before it is requested. Requests that are repeated count again. */
+    public IntConsumer beforePage = page -> {};
+    /** Takes the place of a pause between two attempts. */
+    public LongConsumer rest = millis -> {};
+
+    public boolean compress;
+    String prefix = "";
+    String readQuorum;
+    Instant now = Instant.now();
+
+    private final BackupPages cluster;
+    private int pages;
+
+    /** Stands for the end of the process. */
+    public static final class Killed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    public BackupJob(BackupPages cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Makes the next run end before this page. */
+    public void killAt(int fatal) {
+        beforePage = page -> {
+            if (page == fatal) {
+                beforePage = later -> {};
+                throw new Killed();
+            }
+        };
+    }
+
+    public Path toDirectory(Path directory) throws IOException {
+        return new BackupDirectory(directory, now)
+                .add(begin(BackupDigest.Kind.XXH3), 9, told::add)
+                .file();
+    }
+
+    Path toFile(Path file) throws IOException {
+        new NamedBackup(begin(BackupDigest.Kind.SHA_256), told::add).writeTo(file);
+        return file;
+    }
+
+    private NewBackup begin(BackupDigest.Kind digest) {
+        read.clear();
+        told.clear();
+        pages = 0;
+        Watched watched = new Watched();
+        BackupRun run = new BackupRun(watched, watched, prefix, Report.IGNORED);
+        return new NewBackup(
+                new BackupHeader(digest, now.toString(), prefix, run.origin(), readQuorum),
+                compress,
+                run.hasVersions(),
+                (writer, predecessor, formerKeys) -> run.writeTo(writer, predecessor, bytes -> {}));
+    }
+
+    /** Verifies a backup, and returns the write that would restore each key. */
+    public static Map<String, JsonObject> writes(Path file) throws IOException {
+        Map<String, JsonObject> writes = new LinkedHashMap<>();
+        try (BackupReader reader = new BackupReader(Files.newInputStream(file))) {
+            for (Item item = reader.next(); item != null; item = reader.next()) {
+                if (writes.put(
+                                item.key(),
+                                new JsonObject(((Item.Entry) item).puts().get(0)))
+                        != null) {
+                    throw new AssertionError(item.key() + " is in the backup twice");
+                }
+            }
+        }
+        return writes;
+    }
+
+    public static Map<String, String> values(Path file) throws IOException {
+        Map<String, String> values = new LinkedHashMap<>();
+        writes(file).forEach((key, write) -> values.put(key, write.getString("value")));
+        return values;
+    }
+
+    private final class Watched implements Cluster, BackupPages {
+        @Override
+        public Supplier<byte[]> backupPage(Request request) {
+            boolean isProbe = "".equals(request.upTo());
+            if (!isProbe) {
+                beforePage.accept(++pages);
+            }
+            Supplier<byte[]> coming = cluster.backupPage(request);
+            return () -> {
+                byte[] page = coming.get();
+                new String(page, StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.startsWith("{\"key\":"))
+                        .forEach(line -> read.add(line.split("\"", 5)[3]));
+                return page;
+            };
+        }
+
+        @Override
+        public Origin origin() {
+            return cluster.origin();
+        }
+
+        @Override
+        public void rest(long millis) {
+            rest.accept(millis);
+        }
+
+        @Override
+        public Supplier<String> page(String keysPrefix, String after) {
+            throw new AssertionError("the cluster has refused the route of backups");
+        }
+
+        @Override
+        public Supplier<List<String>> batch(List<String> puts) {
+            throw new AssertionError("a backup writes nothing");
+        }
+    }
+}

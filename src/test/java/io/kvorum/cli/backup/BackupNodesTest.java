@@ -1,0 +1,144 @@
+package io.kvorum.cli.backup;
+
+import static io.kvorum.cli.backup.BackupJob.values;
+import static io.kvorum.cli.backup.FakeBackupPages.key;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.cli.CliTest;
+import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.command.Session;
+import io.kvorum.client.KvClientOptions;
+import io.kvorum.testing.TestNodes;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of real nodes with the disk engine. */
+@Tag("long")
+class BackupNodesTest extends CliTest {
+    private static final List<String> IDS = List.of("node1", "node2", "node3");
+
+    private final Map<String, String> expected = new TreeMap<>();
+
+    @TempDir
+    private Path data;
+
+    @TempDir
+    private Path directory;
+
+    private Outcome kvorum(TestNodes nodes, String... args) {
+        return run(Map.of("KVORUM_SERVER", nodes.address("node1")), args);
+    }
+
+    private void load(TestNodes nodes, int keys) {
+        IntStream.range(0, keys).forEach(i -> expected.put(key(i), (i + " ").repeat(3_000)));
+        stdin = expected.entrySet().stream()
+                .map(entry -> JsonObject.of("key", entry.getKey(), "value", entry.getValue()) + "\n")
+                .collect(Collectors.joining())
+                .getBytes(UTF_8);
+        assertThat(kvorum(nodes, "import", "-").exit()).isZero();
+    }
+
+    @Test
+    void only_changes_are_read_and_a_backup_outlasts_restarts_of_either_side() throws IOException {
+        try (TestNodes nodes = new TestNodes(data);
+                Session session = new Session()) {
+            nodes.with("storage.engine=disk").start(3);
+            load(nodes, 500);
+            ClusterCalls cluster = new ClusterCalls(
+                    session, KvClientOptions.of(nodes.url("node1", "")).timeout(Duration.ofSeconds(30)));
+            BackupJob job = new BackupJob(cluster);
+            job.compress = true;
+            job.killAt(4);
+            assertThatThrownBy(() -> job.toDirectory(directory)).isInstanceOf(BackupJob.Killed.class);
+            AtomicLong rested = restartAllAtSecondPage(nodes, job);
+
+            assertThat(values(job.toDirectory(directory))).isEqualTo(expected);
+            assertThat(job.read).hasSizeLessThan(400);
+            assertThat(rested).hasValueGreaterThan(Duration.ofMinutes(2).toMillis());
+
+            job.beforePage = page -> {};
+            kvorum(nodes, "put", key(1), "new").succeeded();
+            kvorum(nodes, "expire", key(2), "1h").succeeded();
+            kvorum(nodes, "delete", key(3)).succeeded();
+            kvorum(nodes, "put", "z", "new").succeeded();
+            expected.putAll(Map.of(key(1), "new", "z", "new"));
+            expected.remove(key(3));
+            Path second = job.toDirectory(directory);
+
+            assertThat(job.read).containsExactly(key(1), key(2), "z");
+            assertThat(values(second)).isEqualTo(expected);
+            assertThat(BackupJob.writes(second).get(key(2)).containsKey("expires"))
+                    .isTrue();
+            assertThat(session.await(cluster.estimateKeys(""))).isBetween(450L, 501L);
+            assertCommandsTakeBothKinds(nodes);
+        }
+    }
+
+    private static AtomicLong restartAllAtSecondPage(TestNodes nodes, BackupJob job) {
+        AtomicLong rested = new AtomicLong();
+        long outage = Duration.ofMinutes(2).toMillis();
+        job.beforePage = page -> {
+            if (page == 2) {
+                IDS.forEach(nodes::stop);
+            }
+        };
+        job.rest = millis -> {
+            if (rested.getAndAdd(millis) <= outage && rested.get() > outage) {
+                nodes.startUnmet("node1");
+                nodes.startUnmet("node2");
+                nodes.start("node3");
+            }
+        };
+        return rested;
+    }
+
+    private void assertCommandsTakeBothKinds(TestNodes nodes) throws IOException {
+        String backups = directory.toString();
+        assertThat(kvorum(nodes, "backup", "--dir", backups).succeeded().out()).endsWith(".backup\n");
+        assertThat(kvorum(nodes, "backup", "--dir", backups, "--compress", "--keep=2")
+                        .succeeded()
+                        .out())
+                .endsWith(".backup.gz\n");
+        assertThat(run("backups", "list", backups).succeeded().lines()).hasSize(3);
+        assertThat(run("backups", "verify", backups).out()).startsWith("verified 500 keys");
+        stdin = run("backups", "cat", backups).bytes();
+        assertThat(run("backups", "verify", "-").succeeded().out()).startsWith("verified 500 keys");
+        assertThat(kvorum(nodes, "delete", "--prefix", "k001", "--yes").exit()).isZero();
+        assertThat(kvorum(nodes, "restore", backups, "--prefix", "k001").out()).startsWith("restored 100 keys");
+        Path restored = data.resolve("restored");
+        kvorum(nodes, "backup", restored.toString(), "--compress").succeeded();
+        assertThat(values(restored)).isEqualTo(expected);
+    }
+
+    @Test
+    void below_level_7_every_backup_is_full_and_in_the_released_format() throws IOException {
+        try (TestNodes nodes = new TestNodes(data)) {
+            nodes.with("cluster.maxLevel=6").start(3);
+            load(nodes, 3);
+            kvorum(nodes, "backup", "--dir", directory.toString()).succeeded();
+
+            assertThat(kvorum(nodes, "backup", "--dir", directory.toString()).err())
+                    .contains("taking a full backup", "level 7");
+            for (Backup backup : BackupDirectory.of(directory.toString()).list()) {
+                assertThat(backup.file())
+                        .content()
+                        .startsWith("{\"kvorumBackup\":1,")
+                        .contains("\"sha256\"");
+                assertThat(values(backup.file())).isEqualTo(expected);
+            }
+        }
+    }
+}
