@@ -46,6 +46,7 @@ class DocumentsTest {
                                     Path.of("README.md"),
                                     Path.of("loadtest/README.md"),
                                     Path.of("loadtest/compare/README.md"),
+                                    Path.of("loadtest/compare/operations.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/README.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/moves.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/disk.md"),

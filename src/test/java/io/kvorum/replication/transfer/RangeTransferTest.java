@@ -11,6 +11,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
@@ -168,6 +169,28 @@ class RangeTransferTest {
         assertThat(merged).containsExactly(RECORD);
         assertThat(saved).containsExactly(four);
         assertThat(events).endsWith("finished 1");
+    }
+
+    @Test
+    void transfer_is_a_task_that_waits_for_the_rate_limit_and_ends_with_its_run() {
+        Promise<Void> allowed = Promise.promise();
+        tasks.permit = allowed::future;
+        RangeTransfer transfer = joining();
+        call("node1").promise().complete(new TransferPage(List.of(RECORD), "a/0-1", 0, null));
+        assertThat(calls).hasSize(3);
+        allowed.complete();
+        assertThat(calls).hasSize(4);
+
+        Topology five = four.join(NODE5);
+        transfer.changed(five, ring(four), ring(five));
+        assertThat(tasks.all).extracting(task -> task.hasEnded).containsExactly(true, false);
+        assertThat(tasks.all.get(0).bytes).isEqualTo(RECORD.line().length);
+        call("node1").promise().fail("stopped");
+        call("node2").promise().fail("stopped");
+        List.of("node1", "node2", "node5").forEach(this::end);
+
+        assertThat(tasks.all).allMatch(task -> task.hasEnded && task.kind == TaskKind.TRANSFER);
+        assertThat(tasks.all.get(1).shares).hasSize(3).isSorted().allMatch(share -> share > 0 && share < 1);
     }
 
     private void endLacking(String source) {
