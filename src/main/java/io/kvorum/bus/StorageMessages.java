@@ -7,6 +7,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.repair.BucketDigests;
@@ -27,6 +28,7 @@ import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** The requests that the storage verticle handles, and their responses. Every request implements this interface. */
@@ -270,8 +272,16 @@ public sealed interface StorageMessages {
      * Removes the record of a key that other nodes keep, unless the record has changed. Returns whether it was removed.
      *
      * @param digest the digest of the record as the sender last saw it
+     * @param isAllowed see {@link io.kvorum.replication.purge.CleanupStorage}
      */
-    public record Remove(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}
+    public record Remove(String key, RecordDigest digest, BooleanSupplier isAllowed)
+            implements StorageMessages, AboutKey<Boolean> {}
+
+    /** Begins the removal of many records that other nodes keep; see {@link BulkRemoval#begin}. */
+    public record BeginBulkRemoval(BooleanSupplier isAllowed) implements StorageMessages, AboutNode<Long> {}
+
+    /** Takes the next step of that removal. */
+    public record RemoveNext(BulkRemoval.Request request) implements StorageMessages, AboutNode<BulkRemoval.Step> {}
 
     /** Purges a record that is no longer needed, unless it has changed. Returns whether it was removed. */
     public record PurgeExpired(String key, RecordDigest digest) implements StorageMessages, AboutKey<Boolean> {}

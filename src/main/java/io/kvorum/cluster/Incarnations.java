@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,6 +63,11 @@ public final class Incarnations {
     /** The latest known incarnation of another node as text, or null if none is known. */
     public String knownText(String node) {
         return known.get(node);
+    }
+
+    /** The latest incarnation known of another node. */
+    public Optional<Incarnation> knownOf(String node) {
+        return Optional.ofNullable(known.get(node)).map(Incarnation::parse);
     }
 
     /** Whether this data directory has ever known another node. */

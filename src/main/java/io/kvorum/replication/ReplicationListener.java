@@ -46,8 +46,8 @@ public interface ReplicationListener {
      */
     void compared(Set<String> nodes, long records, long repaired);
 
-    /** A local record was removed because this node is no longer a replica of its key. */
-    void removed();
+    /** Local records were removed because this node is no longer a replica of their keys. */
+    void removed(int records);
 
     /**
      * A scan for records that this node no longer replicates ended, and removed the given number of them, at least one.

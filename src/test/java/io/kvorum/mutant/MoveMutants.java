@@ -164,7 +164,7 @@ final class MoveMutants {
                     .in(PLANNER, "if (!copying.isEmpty()) {", "if (copying.size() > 1) {")
                     .caughtByTest(EVERY_SOURCE, "one copy must be late"),
             Mutant.of("cleanup-during-a-move", "A member gives away what it has copied for the next layout.")
-                    .in("replication/purge/Cleanup.java", "!layout.get().isMoving()", "true")
+                    .in("replication/purge/Cleanup.java", "!layout.isMoving()", "true")
                     .caughtByTest(
                             RECORDS + "member_keeps_its_copies_while_the_switch_takes_long",
                             "the switch must be ten seconds late"),

@@ -14,6 +14,14 @@ final class PurgeMutants {
     private static final String MONITOR_TEST = "replication.members.IncarnationMonitorTest#";
     private static final String VOUCHERS = "replication/members/Vouchers.java";
     private static final String ROLLBACK = "sim.expiry.RollbackSchedulesTest#";
+    private static final String BULK = "replication/purge/BulkRemoval.java";
+    private static final String BULK_TEST = "replication.purge.BulkRemovalTest";
+    private static final String COMPARISON = "replication/purge/CleanupComparison.java";
+    private static final String CLEANUP = "sim.expiry.CleanupSchedulesTest#";
+    private static final String CLEANUP_TEST = "replication.purge.CleanupTest";
+    private static final String SEARCH = "replication/quarantine/QuarantineSearch.java";
+    private static final String LARGE_FILES = "sim.expiry.LargeOldFilesTest#";
+    private static final String ONLY_WORK = "it costs work, and breaks no promise";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("plain-value-not-swept", "Only reserved keys lose their expired values.")
@@ -324,7 +332,68 @@ final class PurgeMutants {
                     .in("runtime/RocksUnflushed.java", "batch.delete(key);", "")
                     .caughtByTest(
                             "runtime.RocksTableTest#reopening_keeps_unflushed_writes_and_deletes",
-                            "RocksDB is not simulated"));
+                            "RocksDB is not simulated"),
+            Mutant.of("cleanup-ignores-differences", "A cleanup removes records that a replica lacks.")
+                    .in(COMPARISON, "differing.add(found);", "")
+                    .caughtByTest(
+                            CLEANUP + "only_records_that_differ_are_handed_over",
+                            "only a former replica must have the write"),
+            Mutant.of("cleanup-skips-unavailable-replica", "A replica that cannot be compared counts as equal.")
+                    .in(COMPARISON, "compared = compared.minus(ranges);", "")
+                    .caughtByTest(
+                            CLEANUP + "dead_replica_delays_only_its_own_ranges",
+                            "the other replicas still have the records"),
+            Mutant.of("cleanup-outlasts-lost-disk", "A comparison counts although the replica has lost its disk since.")
+                    .in("replication/purge/CleanupPass.java", "!comparison.isValid()", "false")
+                    .caughtByTest(CLEANUP_TEST, "the other replicas still have the records"),
+            Mutant.of("bulk-removal-takes-changes", "A record is removed although it changed after the comparison.")
+                    .in(BULK, "changed.get(bitOf(position)) ||", "")
+                    .caughtByTest(
+                            CLEANUP + "record_that_arrives_after_the_comparison_reaches_the_replicas",
+                            "a copy must reach a former replica during its cleanup"),
+            Mutant.of(
+                            "bulk-removal-checked-too-early",
+                            "A step that has waited for the disk removes records under an old member list.")
+                    .in(BULK, "run(request).step(request)", "run.step(request)")
+                    .caughtByTest(BULK_TEST, "the list must change during one read"),
+            Mutant.of(
+                            "removal-checked-too-early",
+                            "A single removal that has waited for the disk lands under an old member list.")
+                    .in("node/storage/StorageService.java", "remove.isAllowed().getAsBoolean() &&", "")
+                    .caughtByTest(BULK_TEST, "the list must change during one read"),
+            Mutant.of(
+                            "bulk-removal-takes-tombstones",
+                            "A tombstone is removed although the replicas hold its value under the same dot.")
+                    .in(BULK, "&& showsInDigests(record.versioned())", "")
+                    .caughtByTest(BULK_TEST, "a former replica must have set a value aside"),
+            Mutant.of("purge-before-bulk-removal-is-durable", "Purges go on while a crash could undo a bulk removal.")
+                    .in(
+                            "replication/purge/TombstoneGuard.java",
+                            "engine.removeAll(records);\n            gaveAway();",
+                            "engine.removeAll(records);")
+                    .caughtByTest(BULK_TEST, "a crash must follow the purge before any snapshot"),
+            Mutant.of("old-files-checked-one-by-one", "The check of old files asks about every value.")
+                    .in("replication/quarantine/Quarantine.java", "trustsDigests && keys", "false && keys")
+                    .caughtByTest(LARGE_FILES + "check_asks_only_about_records_that_differ", ONLY_WORK),
+            Mutant.of("old-files-differences-unchecked", "The check of old files skips the records that differ.")
+                    .in(SEARCH, "succeededFuture(keysOf(found))", "succeededFuture(Optional.empty())")
+                    .caughtByTest(
+                            LARGE_FILES + "check_asks_only_about_records_that_differ",
+                            "a large store must be rolled back past a purge"),
+            Mutant.of(
+                            "old-files-vouch-for-each-other",
+                            "Equal digests count although the other replica is on old files too.")
+                    .in(SEARCH, "status.state() == State.COMPLETE", "status.state() != State.UNVERIFIED")
+                    .caughtByTest(
+                            LARGE_FILES + "equal_digests_of_other_old_files_spare_no_question",
+                            "two disks must go back while the third replica is silent"),
+            Mutant.of(
+                            "set-aside-tombstone-unmarked",
+                            "A value has the same digest as the tombstone that took its place.")
+                    .in("replication/quarantine/Quarantine.java", "purged.isEmpty() ? kept : marked(kept)", "kept")
+                    .caughtByTest(
+                            LARGE_FILES + "tombstone_of_an_earlier_check_does_not_pass_for_its_value",
+                            "the same files must be restored twice"));
 
     private PurgeMutants() {}
 }

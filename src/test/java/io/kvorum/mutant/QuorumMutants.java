@@ -127,12 +127,12 @@ final class QuorumMutants {
                             "} else if (page == null) {")
                     .caughtByTest("replication.repair.AntiEntropyTest", "simulated nodes hold less than one page"),
             Mutant.of("removed-when-one-replica-has-it", "A record is removed once one of its new replicas has it.")
-                    .in("replication/purge/Cleanup.java", "return Future.all(all)", "return Future.any(all)")
+                    .in("replication/purge/Handover.java", "return Future.all(all)", "return Future.any(all)")
                     .caughtByTest(
                             "replication.purge.CleanupTest",
                             "comparisons bring the replicas together: only a disk lost before that could show it"),
             Mutant.of("removed-by-an-old-member-list", "A record is removed because of members that are none any more.")
-                    .in("replication/purge/Cleanup.java", "layout.get().ring() == by ?", "by != null ?")
+                    .in("replication/purge/CleanupPass.java", "host.layout().get() == by", "by != null")
                     .caughtByTest(
                             "replication.purge.CleanupTest",
                             "two nodes must remove a record by two lists within milliseconds"),

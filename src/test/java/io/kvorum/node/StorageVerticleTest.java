@@ -195,7 +195,7 @@ class StorageVerticleTest {
         write("given away");
         delete("deleted");
         Tombstone tombstone = tombstone("deleted");
-        await(bus.ask(new Remove("k", look("k", Long.MAX_VALUE).digest()), TIMEOUT_MILLIS));
+        await(bus.ask(new Remove("k", look("k", Long.MAX_VALUE).digest(), () -> true), TIMEOUT_MILLIS));
         clock.advanceMillis(KEEP_MILLIS);
         assertThat(purge(true, tombstone)).isNull();
 

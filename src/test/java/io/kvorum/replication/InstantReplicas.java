@@ -51,6 +51,9 @@ public final class InstantReplicas implements Replicas {
     /** A page of keys ends after so many records without a value, as that of a real node does among values that have ended. */
     public int maxPassedOver = Integer.MAX_VALUE;
 
+    /** Nodes that have no room for any record. */
+    public final Set<String> full = new HashSet<>();
+
     public String refusing = "node2";
     public String refusedKey;
     public FailureCode refusal = FailureCode.TOO_LARGE;
@@ -113,6 +116,9 @@ public final class InstantReplicas implements Replicas {
     public Future<Void> store(String node, Record record, long deadlineNanos) {
         if (node.equals(refusing) && record.key().equals(refusedKey)) {
             return Future.failedFuture(new KvorumException(refusal, node + " takes no such record"));
+        }
+        if (full.contains(node)) {
+            return Future.failedFuture(new KvorumException(FailureCode.DISK_FULL, node + " is full"));
         }
         if (!failing.containsKey(node)) {
             Record before = held.get(node).get(record.key());

@@ -27,6 +27,7 @@ class SimulationTest {
     /** Paths that only a {@link Tuning} leads to. */
     private static final String[] TUNED_PATHS = {
         "client heard memory_full",
+        "bulk removal",
         "copy deferred",
         "fetch deferred",
         "front loop sent AddHint",

@@ -61,7 +61,7 @@ public final class RecordedEvents implements ReplicationListener {
     }
 
     @Override
-    public void removed() {
+    public void removed(int records) {
         events.add("removed");
     }
 

@@ -347,7 +347,13 @@ public final class CoordinatorService {
     }
 
     private OldFiles.Host oldFilesHost() {
-        return new OldFiles.Host(members(), formerReplicas, transfer, storage, peers());
+        return new OldFiles.Host(members(), formerReplicas, transfer, storage, peers(), heldDigests(), tasks);
+    }
+
+    /** These searches always narrow, because their callers have already found the store to be large. */
+    private Differences.Ports heldDigests() {
+        HeldDigests buckets = new HeldDigests(digests.self(), members().membership(), storage, peers());
+        return new Differences.Ports(digests.self(), digests.sections(), buckets, scheduler, 0);
     }
 
     public Purges purges() {
@@ -355,7 +361,8 @@ public final class CoordinatorService {
     }
 
     private Purges purges(ReplicationSettings settings, ReplicationPorts ports) {
-        Purges.Host host = new Purges.Host(members(), formerReplicas, transfer, paxos, coordinator, storage, peers());
+        Purges.Host host = new Purges.Host(
+                members(), formerReplicas, transfer, paxos, coordinator, storage, peers(), heldDigests(), tasks);
         return new Purges(settings, ports, host, repair.hintedHandoff(), oldFiles);
     }
 

@@ -15,6 +15,7 @@ import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.PurgeStorage;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -412,8 +414,23 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     @Override
-    public Future<Boolean> remove(Replicas.Held held) {
-        return ask(new StorageMessages.Remove(held.record().key(), held.digest()));
+    public Future<Integer> liveKeys() {
+        return ask(new StorageMessages.GetStats()).map(StorageMessages.Stats::keys);
+    }
+
+    @Override
+    public Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed) {
+        return ask(new StorageMessages.Remove(held.record().key(), held.digest(), isAllowed));
+    }
+
+    @Override
+    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
+        return ask(new StorageMessages.BeginBulkRemoval(isAllowed));
+    }
+
+    @Override
+    public Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request) {
+        return ask(new StorageMessages.RemoveNext(request));
     }
 
     @Override

@@ -164,8 +164,8 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
-    public void removed() {
-        removed.increment();
+    public void removed(int records) {
+        removed.increment(records);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.kvorum.port.Clock;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.ReservedRecords;
 import io.kvorum.replication.purge.TombstoneGuard;
 import io.kvorum.replication.watch.MemberJournal;
@@ -59,6 +60,7 @@ public final class StorageService {
     private final StoreWalks reservedWalks;
     private final DigestScans digestScans;
     private final TombstoneGuard old;
+    private final BulkRemoval bulkRemoval;
     private final ReservedRecords reservedRecords;
     private final StoredVotes votes;
     private final MemberJournal journal;
@@ -79,6 +81,7 @@ public final class StorageService {
         this.reservedWalks = new StoreWalks(store::walk, true, limits.pageRecords(), clock);
         this.digestScans = new DigestScans(store::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new TombstoneGuard(engine, retention, clock);
+        this.bulkRemoval = new BulkRemoval(engine, old, limits.pageRecords());
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.journal = new MemberJournal(engine, ports);
@@ -215,6 +218,8 @@ public final class StorageService {
                 })
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
+                .on(StorageMessages.BeginBulkRemoval.class, begin -> bulkRemoval.begin(begin.isAllowed()))
+                .on(StorageMessages.RemoveNext.class, next -> bulk.run(() -> bulkRemoval.next(next.request())))
                 .on(
                         StorageMessages.PurgeExpired.class,
                         purge -> Future.succeededFuture(engine.remove(purge.key(), purge.digest())))
@@ -448,7 +453,7 @@ public final class StorageService {
     }
 
     private Future<Boolean> remove(StorageMessages.Remove remove) {
-        return Future.succeededFuture(old.giveAway(remove.key(), remove.digest()));
+        return Future.succeededFuture(remove.isAllowed().getAsBoolean() && old.giveAway(remove.key(), remove.digest()));
     }
 
     private StorageMessages.Stats stats() {

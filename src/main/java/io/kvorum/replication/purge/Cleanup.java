@@ -3,85 +3,99 @@ package io.kvorum.replication.purge;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.ReadRepair;
-import io.kvorum.replication.ReplicaFailures;
-import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.walk.PacedWalk;
-import io.kvorum.replication.walk.RecordWalk;
-import io.kvorum.ring.KeyRanges;
-import io.kvorum.ring.PreferenceList;
-import io.kvorum.ring.RangeKeys;
+import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.Record;
-import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Removes the records of keys that a change of members gave to other nodes, so that adding a node frees space on the
- * existing ones. A record is removed once each current replica has confirmed that it has the record on disk, or a
- * record that supersedes it. A replica that lacks the record is sent it first.
+ * existing ones. The steps of a {@link CleanupPass}, of which a small store takes only the last:
  *
- * <p>Two nodes with different member lists could each assume that the other keeps a record. That cannot happen: nodes
- * that talk to each other agree on the list before they respond, and no record is removed under a list that is no
- * longer current.
+ * <ol>
+ *   <li>The storage begins to note which keys change.
+ *   <li>The node compares digests with every current replica ({@link CleanupComparison}).
+ *   <li>One scan removes the records that were equal everywhere and have not changed ({@link BulkRemoval}).
+ *   <li>For each other record, every replica is asked, and is sent the record if it lacks it ({@link Handover}).
+ * </ol>
  *
- * <p>Used on the coordinator's loop.
+ * <p>The invariants:
+ *
+ * <ol>
+ *   <li>A record is removed only once each current replica has had it on disk, or a record that supersedes it.
+ *   <li>No record is removed under a member list that is no longer current, or during a move. The store's thread decides
+ *       that, so whatever this node finds in its store under a later list stays there.
+ *   <li>Two nodes therefore never each rely on the other to keep a record: a node adopts the caller's list before it
+ *       responds.
+ * </ol>
+ *
+ * <p>A pass keeps no state on disk. The next one finds only the records that are left. Used on the coordinator's loop.
  */
 public final class Cleanup implements TopologyListener {
-    /** The delay before the first scan, long enough for a new replica to have begun receiving its keys. */
+    /** The delay before the first pass, long enough for a new replica to have begun receiving its keys. */
     static final long FIRST_MILLIS = 10_000;
 
     static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
 
+    /** The longest delay after a pass that only found replicas unavailable, which costs a few calls. */
+    static final long MAX_WAITING_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
-    private final RecordWalk records;
-    private final Function<Replicas.Held, Future<Boolean>> remove;
-    private final Supplier<Layout> layout;
+    private final Host host;
+    private final CleanupProgress progress;
     private Scheduler.Cancellable next = () -> {};
     private long delayMillis = FIRST_MILLIS;
-    private PacedWalk walk;
+    private Set<String> unavailable = Set.of();
+    private boolean hadRecordsLeft;
+    /** Null before the first. */
+    private CleanupPass pass;
 
     /**
-     * Creates the service, which does nothing before {@link #start}.
+     * The other parts of the node that the cleanup uses.
      *
-     * @param records scans this node's records
-     * @param remove removes a record from this node's storage unless it has changed, and yields whether it did
-     * @param layout the current layout
+     * @param layout gives the current layout, on any thread. Each change of the member list replaces the object
+     * @param isConfirmed false while this node's files may be old
+     * @param kept gives a test for the records that must stay for now, which any thread may call
+     * @param generation gives a number that changes when a member is found to have lost data
      */
-    public Cleanup(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            RecordWalk records,
-            Function<Replicas.Held, Future<Boolean>> remove,
-            Supplier<Layout> layout) {
+    record Host(
+            CleanupStorage storage,
+            Differences.Ports digests,
+            Tasks tasks,
+            Supplier<Layout> layout,
+            BooleanSupplier isConfirmed,
+            Supplier<Predicate<Record>> kept,
+            ToLongFunction<String> generation) {}
+
+    /** Creates the service, which does nothing before {@link #start}. */
+    Cleanup(ReplicationSettings settings, ReplicationPorts ports, Host host) {
         this.settings = settings;
         this.ports = ports;
-        this.records = records;
-        this.remove = remove;
-        this.layout = layout;
+        this.host = host;
+        this.progress = new CleanupProgress(host.tasks());
     }
 
-    /** Schedules the first scan, because a restart may have brought removed records back. Called once. */
+    /** Schedules the first pass, because a restart may have brought removed records back. Called once. */
     public void start() {
         later();
     }
 
     public void stop() {
         next.cancel();
-        if (walk != null) {
-            walk.stop();
+        if (pass != null) {
+            pass.stop();
         }
+        progress.end();
     }
 
     @Override
@@ -96,111 +110,26 @@ public final class Cleanup implements TopologyListener {
     }
 
     private void begin() {
-        Ring now = layout.get().ring();
+        Layout layout = host.layout().get();
+        Ring now = layout.ring();
         // A node that has left keeps its records, because it may be asked for them, or rejoin. During a move this node
-        // may be a replica in the next layout, and the end of the move triggers a new scan.
-        if (!layout.get().isMoving()
+        // may be a replica in the next layout, and the end of the move triggers a new pass.
+        if (!layout.isMoving()
                 && now.nodes().contains(settings.self())
                 && now.nodes().size() > now.placement().n()) {
-            walk = new PacedWalk(ports, records, new Visit(now));
-            walk.start();
+            pass = new CleanupPass(settings, ports, host, layout, progress);
+            pass.start(unavailable).onSuccess(this::ended);
         }
     }
 
-    /** One scan over the records that a given ring assigns to other nodes. */
-    private final class Visit implements PacedWalk.Visitor {
-        private final Ring by;
-        private final ReadRepair repair = new ReadRepair(settings, ports);
-        private final Set<String> absent = new TreeSet<>();
-        private long removed;
-
-        Visit(Ring by) {
-            this.by = by;
+    /** Some records may be left, and more may arrive as hints from nodes that missed a change of members. */
+    private void ended(CleanupPass.Outcome outcome) {
+        unavailable = outcome.unavailable();
+        if (progress.isShown() && !hadRecordsLeft) {
+            delayMillis = FIRST_MILLIS;
         }
-
-        private PreferenceList replicas(String key) {
-            return by.replicas(key);
-        }
-
-        @Override
-        public boolean wants(String key) {
-            return !replicas(key).contains(settings.self());
-        }
-
-        @Override
-        public Predicate<String> wanted() {
-            return new RangeKeys(KeyRanges.ALL.minus(by.rangesOf(settings.self())), this::wants);
-        }
-
-        @Override
-        public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
-            return PacedWalk.each(records, own -> visit(own, part));
-        }
-
-        private Future<Void> visit(Replicas.Held own, PacedWalk.Part part) {
-            List<String> nodes = replicas(own.record().key()).nodes();
-            if (nodes.stream().anyMatch(absent::contains)) {
-                return Future.succeededFuture();
-            }
-            List<Future<Void>> all = new ArrayList<>(nodes.size());
-            for (String node : nodes) {
-                all.add(handOver(own, node, part).onFailure(failure -> failed(node, failure, part)));
-            }
-            return Future.all(all)
-                    .compose(held -> layout.get().ring() == by ? remove.apply(own) : Future.succeededFuture(false))
-                    .transform((gone, failure) -> {
-                        if (failure == null && gone) {
-                            removed++;
-                            ports.listener().removed();
-                        }
-                        return Future.succeededFuture();
-                    });
-        }
-
-        private void failed(String node, Throwable failure, PacedWalk.Part part) {
-            // A node that refuses this record, or is full, may still accept other records, so it does not count as
-            // failed.
-            if (ReplicaFailures.mayPass(failure) && !ReplicaFailures.isFull(failure)) {
-                part.failed(node);
-            }
-        }
-
-        /** Completes when the given node has this node's record on disk, or a record that supersedes it. */
-        private Future<Void> handOver(Replicas.Held own, String node, PacedWalk.Part part) {
-            long until = ports.nanosIn(settings.peerTimeoutMillis());
-            return ports.replicas().fetch(node, own.record().key(), own, until).compose(theirs -> {
-                if (theirs != null && !theirs.equals(own.record())) {
-                    part.answered(theirs.line().length);
-                }
-                return theirs != null && covers(theirs, own.record())
-                        ? Future.succeededFuture()
-                        : repair.send(node, own.record());
-            });
-        }
-
-        private boolean covers(Record theirs, Record own) {
-            return theirs.equals(own) || theirs.versioned().covers(own.versioned(), settings.policy());
-        }
-
-        @Override
-        public void giveUp(Set<String> nodes) {
-            absent.addAll(nodes);
-        }
-
-        @Override
-        public boolean isDone() {
-            return false;
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            if (removed > 0) {
-                ports.listener().cleanedUp(removed);
-            }
-            // Scan again later. Some records may be left, and more may arrive as hints from nodes that missed a change
-            // of members.
-            delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
-            later();
-        }
+        hadRecordsLeft = progress.isShown();
+        delayMillis = Math.min(outcome.hasScanned() ? MAX_MILLIS : MAX_WAITING_MILLIS, 2 * delayMillis);
+        later();
     }
 }

@@ -5,21 +5,14 @@ import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.storage.table.Expired;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** This node's storage, as the purges use it. */
-public interface PurgeStorage {
-    /** Yields a page of this node's records; see {@link RecordWalk}. */
-    Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor);
-
+public interface PurgeStorage extends CleanupStorage {
     /** Scans the records that hold no value and were written before the given time, in milliseconds since 1970. */
     RecordWalk tombstones(long deletedBefore);
 
     /** Scans the records of one kind that were due at the given time, in milliseconds since 1970. */
     RecordWalk expired(Expired kind, long untilMillis);
-
-    /** Removes a record that other nodes have taken over, unless it has changed. Yields whether it was removed. */
-    Future<Boolean> remove(Replicas.Held held);
 
     /** Removes an expired record that is no longer needed, unless it has changed. Yields whether it was removed. */
     Future<Boolean> purgeExpired(Replicas.Held held);

@@ -1,22 +1,24 @@
 package io.kvorum.replication.purge;
 
+import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.FormerReplicas;
+import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.quarantine.OldFiles;
+import io.kvorum.replication.repair.Differences;
 import io.kvorum.replication.repair.HintedHandoff;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.transfer.RangeTransfer;
-import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Level;
@@ -56,7 +58,9 @@ public final class Purges implements Subsystem {
             Paxos paxos,
             Coordinator coordinator,
             PurgeStorage storage,
-            Nodes peers) {}
+            Nodes peers,
+            Differences.Ports digests,
+            Tasks tasks) {}
 
     public Purges(
             ReplicationSettings settings,
@@ -71,8 +75,7 @@ public final class Purges implements Subsystem {
         Membership membership = host.members().membership();
         TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
                 node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
-        RecordWalk confirmed = (wanted, cursor) -> oldFiles.ifConfirmed(() -> storage.walk(wanted, cursor));
-        cleanup = new Cleanup(settings, ports, confirmed, this::giveAway, membership::layout);
+        cleanup = new Cleanup(settings, ports, cleanupHost());
         cleanupCheck = new CleanupCheck(settings, ports, host, hintedHandoff, oldFiles.advance());
         heldBack = new HeldBackScan(settings, ports, host, oldFiles.statuses());
         tombstones = new TombstonePurge(
@@ -108,10 +111,19 @@ public final class Purges implements Subsystem {
                 new ExpiredValueSweep(Expired.RECEIPTS, receiptsDelay, retention, ports, anyKey, host.storage()));
     }
 
-    private Future<Boolean> giveAway(Replicas.Held held) {
-        return host.paxos().gate().keeps(held.record())
-                ? Future.succeededFuture(false)
-                : host.storage().remove(held);
+    private Cleanup.Host cleanupHost() {
+        IncarnationMonitor monitor = host.members().incarnationMonitor();
+        return new Cleanup.Host(
+                host.storage(),
+                host.digests(),
+                host.tasks(),
+                host.members().membership()::layout,
+                monitor::isConfirmed,
+                () -> host.paxos().gate().kept(),
+                node -> monitor.incarnations()
+                        .knownOf(node)
+                        .map(Incarnation::generation)
+                        .orElse(0L));
     }
 
     @Override

@@ -138,10 +138,22 @@ public final class TombstoneGuard {
     public boolean giveAway(String key, RecordDigest digest) {
         boolean gone = engine.remove(key, digest);
         if (gone) {
-            changed();
-            givenAreGone = engine.snapshots().removalsAreDurable();
+            gaveAway();
         }
         return gone;
+    }
+
+    /** Removes records that other nodes have taken over; see {@link StorageEngine#removeAll}. */
+    void giveAway(List<Record> records) {
+        if (!records.isEmpty()) {
+            engine.removeAll(records);
+            gaveAway();
+        }
+    }
+
+    private void gaveAway() {
+        changed();
+        givenAreGone = engine.snapshots().removalsAreDurable();
     }
 
     /**

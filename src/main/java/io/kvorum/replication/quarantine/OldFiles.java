@@ -9,6 +9,8 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
+import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
@@ -17,7 +19,6 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** The entry to this package: lets members recognize this node's old files, and checks such files for purged values. */
 public final class OldFiles implements Subsystem {
@@ -45,6 +46,9 @@ public final class OldFiles implements Subsystem {
         /** Yields a page of this node's records; see {@link RecordWalk}. */
         Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor);
 
+        /** Yields the number of keys that hold a value. */
+        Future<Integer> liveKeys();
+
         /** Merges records into the storage; fails if any of them was refused. */
         Future<Void> receive(List<Record> records);
 
@@ -66,7 +70,13 @@ public final class OldFiles implements Subsystem {
 
     /** The other parts of the node that this package uses. */
     public record Host(
-            Members members, FormerReplicas formerReplicas, RangeTransfer transfer, Storage storage, Nodes peers) {}
+            Members members,
+            FormerReplicas formerReplicas,
+            RangeTransfer transfer,
+            Storage storage,
+            Nodes peers,
+            Differences.Ports digests,
+            Tasks tasks) {}
 
     public OldFiles(ReplicationSettings settings, ReplicationPorts ports, Host host) {
         this.settings = settings;
@@ -91,15 +101,10 @@ public final class OldFiles implements Subsystem {
         quarantine.stop();
     }
 
-    /** Serves {@link Nodes#received}. */
+    /** Serves {@link Nodes#received}. Fails while this node's files may be old. */
     public Future<Record> received(String key) {
-        return ifConfirmed(() -> host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis())));
-    }
-
-    /** Runs a read of records that are meant for other nodes. Fails instead while this node's files may be old. */
-    public <T> Future<T> ifConfirmed(Supplier<Future<T>> read) {
         return host.members().incarnationMonitor().isConfirmed()
-                ? read.get()
+                ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY, "The node has not yet confirmed that its data is complete"));
     }

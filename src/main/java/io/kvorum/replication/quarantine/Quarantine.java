@@ -11,13 +11,17 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.quarantine.PurgeEvidence.Verdict;
 import io.kvorum.replication.quarantine.Witnesses.Role;
+import io.kvorum.replication.task.Task;
+import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Dot;
 import io.kvorum.version.Level;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
+import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -26,24 +30,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * The check of the records of a node that has started on old files, before the node serves or spreads any of them. A
  * value that the other replicas appear to have purged ({@link PurgeEvidence}) is saved in a file, and then replaced by
- * a tombstone. After a crash the check starts over. Used on the coordinator's loop.
+ * a tombstone. A large store asks only about the records that {@link QuarantineSearch} finds. After a crash the check
+ * starts over. Used on the coordinator's loop.
  */
 final class Quarantine implements PacedWalk.Visitor {
     private static final long RETRY_MILLIS = 1_000;
+
+    /**
+     * An actor that writes nothing, and counts in a key's context how often values were set aside. Digests cover only
+     * dots, so a value and the tombstone that took its place would otherwise look the same to a later check.
+     */
+    private static final String SET_ASIDE = "set-aside";
 
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final OldFiles.Host host;
     private final Members members;
     private final PurgeStatuses statuses;
+
+    /** Whether all nodes have marked their tombstones with {@link #SET_ASIDE} since the time of the files. */
+    private final boolean trustsDigests;
+
     private Scheduler.Cancellable retry = () -> {};
     private Scheduler.Cancellable firstResponses = () -> {};
     private PacedWalk walk;
+    /** Null while all records are checked. */
+    private QuarantineSearch search;
+    /** The keys of the current scan. */
+    private volatile Predicate<String> wanted = key -> true;
+    /** Null while no check is running. */
+    private Task task;
+
+    private int keys;
+    /** Counts the attempts at the check, so that an abandoned one can tell. */
+    private long attempts;
+
     private boolean stopped;
 
     /** The ring at the start of the scan. */
@@ -61,6 +89,7 @@ final class Quarantine implements PacedWalk.Visitor {
     private Set<String> lastAwaited = Set.of();
     private boolean awaitsOperator;
     private long keptInDoubt;
+    private long keptBeforeScan;
 
     Quarantine(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
         this.settings = settings;
@@ -68,6 +97,7 @@ final class Quarantine implements PacedWalk.Visitor {
         this.host = host;
         this.members = host.members();
         this.statuses = statuses;
+        this.trustsDigests = members.levels().levels().own().requires() >= Level.INDEPENDENT_RANGES.number();
     }
 
     void start() {
@@ -75,7 +105,7 @@ final class Quarantine implements PacedWalk.Visitor {
         if (mayHoldPurgedValues) {
             members.incarnationMonitor().onQuarantine(this::begin);
             // Not the level in use, because old files may date from before the cluster reached it.
-            if (members.levels().levels().own().speaks() >= Level.INDEPENDENT_RANGES.number()) {
+            if (speaksIndependentRanges()) {
                 members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);
             }
             members.incarnationMonitor()
@@ -90,20 +120,39 @@ final class Quarantine implements PacedWalk.Visitor {
         }
     }
 
+    private boolean speaksIndependentRanges() {
+        return members.levels().levels().own().speaks() >= Level.INDEPENDENT_RANGES.number();
+    }
+
     void stop() {
         stopped = true;
         firstResponses.cancel();
         endWalk();
+        endTask();
     }
 
     private void endWalk() {
+        attempts++;
         retry.cancel();
         if (walk != null) {
             walk.stop();
         }
+        if (search != null) {
+            search.stop();
+            search = null;
+        }
+    }
+
+    private void endTask() {
+        if (task != null) {
+            task.end();
+            task = null;
+        }
     }
 
     private void begin() {
+        endTask();
+        task = host.tasks().begin(TaskKind.OLD_FILES_CHECK);
         horizonOfFiles();
         ports.listener().checkingOldFiles(Set.of());
         walkOnceMembersAreKnown();
@@ -113,7 +162,7 @@ final class Quarantine implements PacedWalk.Visitor {
         endWalk();
         learnMembers().onComplete(learnt -> {
             endWalk();
-            if (stopped) {
+            if (stopped || task == null) {
                 return;
             }
             if (learnt.failed() && !isDone()) {
@@ -123,9 +172,48 @@ final class Quarantine implements PacedWalk.Visitor {
             ring = members.membership().ring();
             awaitsOperator = false;
             keptInDoubt = 0;
-            walk = new PacedWalk(ports, host.storage()::walk, this);
-            walk.start();
+            inThisAttempt(host.storage().liveKeys(), this::checkStore);
         });
+    }
+
+    private <T> void inThisAttempt(Future<T> step, Consumer<T> then) {
+        long attempt = attempts;
+        step.onComplete((result, failure) -> {
+            if (attempt == attempts) {
+                if (failure == null) {
+                    then.accept(result);
+                } else {
+                    ended(false);
+                }
+            }
+        });
+    }
+
+    private void checkStore(int liveKeys) {
+        keys = liveKeys;
+        if (trustsDigests && keys >= settings.busy().sections()) {
+            search = new QuarantineSearch(settings.self(), ports, host, statuses, ring);
+            scanNextPart();
+        } else {
+            scan(key -> true);
+        }
+    }
+
+    private void scanNextPart() {
+        inThisAttempt(search.next(), part -> {
+            if (part.isPresent()) {
+                scan(part.get());
+            } else {
+                inThisAttempt(task.advanced(search.share(), 0), allowed -> ended(true));
+            }
+        });
+    }
+
+    private void scan(Predicate<String> keysToCheck) {
+        wanted = keysToCheck;
+        keptBeforeScan = keptInDoubt;
+        walk = new PacedWalk(ports, host.storage()::walk, this);
+        walk.start();
     }
 
     /**
@@ -157,16 +245,38 @@ final class Quarantine implements PacedWalk.Visitor {
 
     @Override
     public boolean wants(String key) {
-        return true;
+        return wanted.test(key);
+    }
+
+    @Override
+    public Predicate<String> wanted() {
+        return wanted;
     }
 
     @Override
     public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
         Layout layout = members.membership().layout();
+        long attempt = attempts;
         return horizonOfFiles()
-                .compose(
-                        own -> statuses.ofOthers().compose(others -> new Check(layout, own, others, part).run(records)))
+                .compose(own -> statuses.ofOthers()
+                        .compose(others -> attempt == attempts && search != null && search.canShortenLastPart(others)
+                                ? searchAgain()
+                                : new Check(layout, own, others, part).run(records)))
                 .onFailure(failure -> part.failed(settings.self()));
+    }
+
+    private Future<Void> searchAgain() {
+        walk.stop();
+        keptInDoubt = keptBeforeScan;
+        scanNextPart();
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> advanced(long bytes) {
+        double compared = search == null ? 0 : search.share();
+        double scanned = search == null || search.isAtLastPart() ? walk.visited() / (keys + 1.0) : 0;
+        return task.advanced(Math.min(1, compared + scanned), bytes);
     }
 
     /**
@@ -201,6 +311,12 @@ final class Quarantine implements PacedWalk.Visitor {
             retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
             return;
         }
+        if (!isDone() && search != null && !search.isAtLastPart()) {
+            scanNextPart();
+            return;
+        }
+        endWalk();
+        endTask();
         ports.listener().checkedOldFiles(keptInDoubt);
         if (!isDone()) {
             members.incarnationMonitor().endQuarantine();
@@ -369,8 +485,16 @@ final class Quarantine implements PacedWalk.Visitor {
             // Store a later write from another replica too. The range transfer would also bring that write, but it may
             // have expired and been purged by then.
             if (!kept.siblings().containsAll(own.versioned().values())) {
-                replacements.add(Record.of(own.key(), kept));
+                replacements.add(Record.of(own.key(), purged.isEmpty() ? kept : marked(kept)));
             }
+        }
+
+        private Versioned marked(Versioned state) {
+            VectorClock context = state.context();
+            Dot mark = new Dot(SET_ASIDE, context.get(SET_ASIDE) + 1);
+            return speaksIndependentRanges()
+                    ? Versioned.of(context.join(VectorClock.of(mark)), state.siblings(), state.attributes())
+                    : state;
         }
 
         private void awaitOperator(Set<String> unsure) {

@@ -205,6 +205,19 @@ public final class DiskStore implements Store {
         return true;
     }
 
+    /** Removes the records in one batch, or throws as {@link #remove} does. */
+    @Override
+    public void removeAll(List<Record> records) {
+        requireRoom();
+        List<Table.Row> batch = new ArrayList<>();
+        records.forEach(record -> change(record.key(), record, null, batch));
+        apply(batch);
+        for (Record record : records) {
+            cache.forget(record.key());
+            removedBytes += record.line().length;
+        }
+    }
+
     private void change(String key, Record before, Record after, List<Table.Row> batch) {
         long hash = hashOfDots(after);
         Rows.change(IndexFormat.of(upgradeCursor), key, before, after, hash, batch);

@@ -250,11 +250,11 @@ public final class Appender {
     }
 
     /**
-     * Sets an observer that sees the records of each group commit while the store still holds the records that they
+     * Adds an observer that sees the records of each group commit while the store still holds the records that they
      * replace.
      */
     public void beforeCommit(Consumer<List<Record>> observer) {
-        beforeCommit = observer;
+        beforeCommit = beforeCommit.andThen(observer);
     }
 
     /** Makes the records of a durable batch the state that reads see. */

@@ -18,7 +18,9 @@ import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.Wal;
 import io.kvorum.version.Dot;
 import io.kvorum.version.HybridClock;
+import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -160,6 +162,21 @@ public final class StorageEngine {
         boolean removed = state.isOpen() && !appender.isPending(key) && store.remove(key, digest);
         snapshots.storeChanged();
         return removed;
+    }
+
+    /**
+     * Like {@link #remove}, for records that the caller has just read from the store, and that have no pending write.
+     *
+     * @throws io.kvorum.failure.KvorumException if nothing was removed: NOT_READY, or DISK_FULL or OVERLOADED while the
+     *     table would refuse a write
+     */
+    public void removeAll(List<Record> records) {
+        state.requireOpen();
+        if (table != null) {
+            table.requireRoom();
+        }
+        store.removeAll(records);
+        snapshots.storeChanged();
     }
 
     /** Mints a dot for a value that this node proposes in a Paxos round. */

@@ -184,12 +184,24 @@ public final class MemoryStore implements Store, RecordMemory {
         if (packed == null || !packer.digest(packed).equals(digest)) {
             return false;
         }
+        remove(key, utf8, packed);
+        return true;
+    }
+
+    @Override
+    public void removeAll(List<Record> records) {
+        for (Record record : records) {
+            byte[] utf8 = utf8(record.key());
+            remove(record.key(), utf8, table.get(utf8));
+        }
+    }
+
+    private void remove(String key, byte[] utf8, Packed packed) {
         removedBytes += packed.lineLength();
         removedMemory += claimedBy(packed);
         largeDigests.forget(key);
         table.remove(utf8);
         changed();
-        return true;
     }
 
     private long claimedBy(Packed record) {

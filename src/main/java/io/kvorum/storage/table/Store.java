@@ -52,6 +52,9 @@ public interface Store {
     /** Removes the key's record if it has this digest, and returns whether it did. */
     boolean remove(String key, RecordDigest digest);
 
+    /** Removes records of distinct keys, which the caller has read from this store since its last change. */
+    void removeAll(List<Record> records);
+
     /** Records all later changes in this journal. */
     void keepJournal(Journal next);
 

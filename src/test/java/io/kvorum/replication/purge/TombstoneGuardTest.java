@@ -88,7 +88,7 @@ class TombstoneGuardTest {
         settle();
         merge(Versions.first("deleted", "node2@1", longAgo, null));
         settle();
-        storage.handle(new Remove("given", digest("given")));
+        storage.handle(new Remove("given", digest("given"), () -> true));
         time.clock().advanceMillis(RETENTION.underWayMillis());
         storage.handle(new TakeSnapshot());
         assertThat(disk.waiting()).as("none is due").isZero();
@@ -107,7 +107,7 @@ class TombstoneGuardTest {
         merge(Versions.first("deleted", "node2@1", longAgo, null));
         settle();
         storage.handle(new TakeSnapshot());
-        storage.handle(new Remove("given", digest("given")));
+        storage.handle(new Remove("given", digest("given"), () -> true));
         storage.handle(new TakeSnapshot());
         settle();
         time.clock().advanceMillis(RETENTION.underWayMillis());

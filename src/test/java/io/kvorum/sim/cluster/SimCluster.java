@@ -526,6 +526,9 @@ public final class SimCluster implements SimWire.WireSpy {
                     .forEach(value ->
                             history.setAside(record.key(), value.value().asText())));
         }
+        if (message instanceof StorageMessages.RemoveNext) {
+            coverage.count("bulk removal");
+        }
         if (moves != null && message instanceof StorageMessages.Purge purge) {
             PurgeRequest request = purge.request();
             request.tombstones().forEach(tombstone -> notePurge(tombstone.key(), tombstone.millis(), request.remove()));

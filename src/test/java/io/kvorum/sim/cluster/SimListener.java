@@ -147,7 +147,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void removed() {
+    public void removed(int records) {
         saw("record removed");
     }
 

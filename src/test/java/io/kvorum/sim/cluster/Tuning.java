@@ -92,7 +92,7 @@ public record Tuning(
         return seed % 7 >= 5 ? tuning.asIfLarge() : tuning;
     }
 
-    /** Transfers take many pages, and anti-entropy splits sections, however few keys there are. */
+    /** Transfers take many pages, and anti-entropy, cleanup and the check of old files narrow digests, however few keys there are. */
     public Tuning asIfLarge() {
         return new Tuning(
                 new BusyThresholds(busy.writes(), busy.reads(), 0),

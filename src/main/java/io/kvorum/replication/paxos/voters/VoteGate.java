@@ -14,6 +14,7 @@ import io.kvorum.ring.RingMembers;
 import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -194,12 +195,13 @@ public final class VoteGate {
     }
 
     /**
-     * Whether a record must stay although the member list assigns its key to other nodes. A reserved record stays while
-     * this node may vote on it, or any voter may still have to receive it.
+     * Selects the records that must stay, as of now, although the member list assigns their keys to other nodes. A
+     * reserved record stays while this node may vote on it, or any voter may still have to receive it. Any thread may
+     * call the result.
      */
-    public boolean keeps(Record record) {
+    public Predicate<Record> kept() {
         View now = view();
-        return record.versioned().isReserved()
+        return record -> record.versioned().isReserved()
                 && (now == null || !now.state().lists().isSettled() || now.replicas(record.key()) == null);
     }
 }

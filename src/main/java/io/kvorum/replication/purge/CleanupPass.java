@@ -1,0 +1,270 @@
+package io.kvorum.replication.purge;
+
+import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.repair.OccupiedRanges;
+import io.kvorum.replication.walk.PacedWalk;
+import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
+import io.kvorum.ring.RangeKeys;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** One attempt to remove all records that a layout assigns to other nodes, in the steps that {@link Cleanup} lists. */
+final class CleanupPass implements PacedWalk.Visitor {
+    /** The table is seldom behind or full for long, and a new pass would have to compare again. */
+    private static final int STEP_ATTEMPTS = 300;
+
+    private static final long RETRY_MILLIS = 1_000;
+
+    /** The storage keeps the position of a bulk removal, so its pages need no real cursor. */
+    private static final String MORE = "";
+
+    private final ReplicationSettings settings;
+    private final ReplicationPorts ports;
+    private final Cleanup.Host host;
+    private final Layout by;
+    private final CleanupProgress progress;
+    private final KeyRanges lost;
+    private final Handover handover;
+    private final Promise<Outcome> outcome = Promise.promise();
+    private Scheduler.Cancellable retry = () -> {};
+    /** Null if no digests are compared. */
+    private CleanupComparison comparison;
+    /** Null before the scan. */
+    private PacedWalk walk;
+    /** The ranges that hold records, but could not be compared with all their replicas. */
+    private KeyRanges postponed = KeyRanges.NONE;
+
+    private int keys;
+    private long confirmedLeft = BulkRemoval.Step.COUNTING;
+    private long removedSingly;
+    private long removed;
+    private long unreported;
+    private long unreportedBytes;
+    private volatile boolean hasEnded;
+
+    /**
+     * How a pass has ended.
+     *
+     * @param hasScanned false if no range could be compared with all its replicas
+     * @param unavailable the replicas that could not be compared
+     */
+    record Outcome(boolean hasScanned, Set<String> unavailable) {}
+
+    CleanupPass(
+            ReplicationSettings settings,
+            ReplicationPorts ports,
+            Cleanup.Host host,
+            Layout by,
+            CleanupProgress progress) {
+        this.settings = settings;
+        this.ports = ports;
+        this.host = host;
+        this.by = by;
+        this.progress = progress;
+        this.lost = KeyRanges.ALL.minus(by.ring().rangesOf(settings.self()));
+        this.handover = new Handover(settings, ports, by.ring());
+    }
+
+    /**
+     * Yields the outcome. Never fails.
+     *
+     * @param doubtful the replicas that were unavailable in the previous pass
+     */
+    Future<Outcome> start(Set<String> doubtful) {
+        requireConfirmed()
+                .compose(confirmed -> host.storage().liveKeys())
+                .compose(count -> {
+                    keys = count;
+                    return keys < settings.busy().sections()
+                            ? Future.succeededFuture(KeyRanges.NONE)
+                            : OccupiedRanges.find(host.digests(), lost);
+                })
+                .compose(occupied -> occupied.isEmpty() ? scan(this::nextOfAll) : compare(occupied, doubtful))
+                .onFailure(failure -> ended(false));
+        return outcome.future();
+    }
+
+    /** Abandons the pass. The future of {@link #start} then never completes. */
+    void stop() {
+        hasEnded = true;
+        retry.cancel();
+        if (comparison != null) {
+            comparison.stop();
+        }
+        if (walk != null) {
+            walk.stop();
+        }
+    }
+
+    /**
+     * Whether records may still be removed. Called on the store's thread. The layout is replaced before any part of this
+     * node acts on a new member list, so no removal follows a read that was made under that list.
+     */
+    @SuppressWarnings("ReferenceEquality") // a layout that has changed and changed back is a new object
+    private boolean isAllowed() {
+        return !hasEnded && host.layout().get() == by;
+    }
+
+    private Future<Void> requireConfirmed() {
+        return host.isConfirmed().getAsBoolean()
+                ? Future.succeededFuture()
+                : Future.failedFuture("This node's files may be old");
+    }
+
+    private Future<Void> compare(KeyRanges occupied, Set<String> doubtful) {
+        if (hasEnded) {
+            return Future.succeededFuture();
+        }
+        comparison = new CleanupComparison(ports, host, by.ring(), occupied, keys, () -> progress.advanced(0, 0));
+        return host.storage()
+                .beginBulkRemoval(this::isAllowed)
+                .compose(number -> comparison.start(doubtful).compose(compared -> {
+                    postponed = occupied.minus(comparison.compared());
+                    if (comparison.compared().isEmpty()) {
+                        ended(true);
+                        return Future.succeededFuture();
+                    }
+                    KeyRanges ranges = lost.minus(postponed);
+                    return scan((wanted, cursor) -> removeNext(number, ranges, 1));
+                }));
+    }
+
+    private Future<Void> scan(RecordWalk records) {
+        if (!hasEnded) {
+            walk = new PacedWalk(ports, records, this);
+            walk.start();
+        }
+        return Future.succeededFuture();
+    }
+
+    private Future<RecordWalk.Page> nextOfAll(Predicate<String> wanted, String cursor) {
+        return requireConfirmed().compose(confirmed -> host.storage().walk(wanted, cursor));
+    }
+
+    private Future<RecordWalk.Page> removeNext(long number, KeyRanges ranges, int attempt) {
+        if (!comparison.isValid()) {
+            return Future.failedFuture("A replica has lost data since it was compared");
+        }
+        BulkRemoval.Request request = new BulkRemoval.Request(
+                number, ranges, comparison::isConfirmed, host.kept().get());
+        return requireConfirmed()
+                .compose(confirmed -> host.storage().removeNext(request))
+                .map(this::pageOf)
+                .recover(failure -> mayClear(failure) && attempt < STEP_ATTEMPTS
+                        ? pause().compose(paused -> removeNext(number, ranges, attempt + 1))
+                        : Future.failedFuture(failure));
+    }
+
+    private static boolean mayClear(Throwable failure) {
+        return ReplicaFailures.mayPass(failure) || ReplicaFailures.isFull(failure);
+    }
+
+    private Future<Void> pause() {
+        return Future.future(paused -> retry = ports.scheduler().after(RETRY_MILLIS, paused::complete));
+    }
+
+    private RecordWalk.Page pageOf(BulkRemoval.Step step) {
+        if (confirmedLeft == BulkRemoval.Step.COUNTING && step.left() != BulkRemoval.Step.COUNTING) {
+            counted(step.left());
+        }
+        confirmedLeft = step.confirmedLeft();
+        noteRemoved(step.removed(), step.removedBytes());
+        return new RecordWalk.Page(step.unconfirmed(), step.hasMore() ? MORE : null);
+    }
+
+    /** The ranges that nothing has been removed from show how many records the others once had. */
+    private void counted(long records) {
+        double untouched = 1 - lost.share() + postponed.share();
+        double density = Math.max(0, keys - records) / untouched;
+        double waiting = density * postponed.share();
+        progress.counted(records + waiting, density * comparison.compared().share() + waiting);
+    }
+
+    private void noteRemoved(int records, long bytes) {
+        removed += records;
+        unreported += records;
+        unreportedBytes += bytes;
+        if (records > 0) {
+            ports.listener().removed(records);
+        }
+    }
+
+    @Override
+    public boolean wants(String key) {
+        return lost.contains(key);
+    }
+
+    @Override
+    public Predicate<String> wanted() {
+        return new RangeKeys(lost, key -> true);
+    }
+
+    @Override
+    public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
+        return PacedWalk.each(records, own -> handover.toAll(own, part)
+                .compose(isHeld -> isHeld && !host.kept().get().test(own.record())
+                        ? host.storage().remove(own, this::isAllowed)
+                        : Future.succeededFuture(false))
+                .onSuccess(isGone -> {
+                    if (isGone) {
+                        removedSingly++;
+                        noteRemoved(1, own.record().line().length);
+                    }
+                })
+                .mapEmpty());
+    }
+
+    /** A step that removed nothing is progress only in a bulk removal, which may have to pass many other records. */
+    @Override
+    public Future<Void> advanced(long visitedBytes) {
+        if (unreported == 0 && (comparison == null || !handover.givenUp().isEmpty())) {
+            return Future.succeededFuture();
+        }
+        Future<Void> allowed = progress.advanced(unreported, unreportedBytes);
+        unreported = 0;
+        unreportedBytes = 0;
+        return allowed;
+    }
+
+    @Override
+    public void giveUp(Set<String> nodes) {
+        nodes.forEach(handover::giveUp);
+    }
+
+    /** Whether the rest of a bulk removal would only find records that cannot be handed over. */
+    @Override
+    public boolean isDone() {
+        return confirmedLeft == 0
+                && !handover.givenUp().isEmpty()
+                && comparison.compared().minus(handover.givenUp()).isEmpty();
+    }
+
+    @Override
+    public void ended(boolean whole) {
+        if (hasEnded) {
+            return;
+        }
+        stop();
+        if (removed > 0) {
+            ports.listener().cleanedUp(removed);
+        }
+        Set<String> unavailable = comparison == null ? Set.of() : comparison.unavailable();
+        // A replica that is up but unavailable is receiving its ranges. Waiting for that is no stall of this task.
+        if ((walk != null && walk.visited() > removedSingly)
+                || !unavailable.stream().allMatch(ports.replicas()::isUp)) {
+            progress.show();
+        } else if (whole) {
+            progress.end();
+        }
+        outcome.complete(new Outcome(walk != null, unavailable));
+    }
+}

@@ -1,0 +1,134 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.storage.EngineType;
+import io.kvorum.version.Record;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The check of old files that hold many records, of which few have changed. */
+@Tag("long")
+class LargeOldFilesTest {
+    private static final int FEW = LargeStore.KEYS / 10;
+
+    private LargeStore store;
+    private PurgeScript script;
+    private Map<String, byte[]> filesOfFirst;
+    private Map<String, byte[]> filesOfSecond;
+    private List<String> purged;
+
+    private void purgeAfterCopying(EngineType engine, int nodes) {
+        store = new LargeStore(engine, nodes, 0);
+        script = store.script;
+        script.pass(4);
+        filesOfFirst = script.a.backup();
+        filesOfSecond = script.b.backup();
+        List<String> keys =
+                store.replicatedBy(script.b).stream().map(Record::key).toList();
+        purged = keys.subList(0, 5);
+        purged.forEach(script::delete);
+        keys.subList(5, 10).forEach(key -> script.put(key, "new"));
+        script.within(150, "the purge", () -> purged.stream().allMatch(script::isPurged));
+    }
+
+    private static void startOn(SimNode node, Map<String, byte[]> files) {
+        node.kill();
+        node.restore(files, false);
+        node.start();
+    }
+
+    private static boolean isChecking(SimNode node) {
+        return node.isUp()
+                && node.process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .incarnations()
+                        .isQuarantined();
+    }
+
+    /** Yields how often the check named a key. */
+    private int awaitCheck(SimNode node) {
+        int before = store.mentions("fetch");
+        assertThat(script.cluster.time().runUntil(() -> isChecking(node), 5 * PurgeScript.SECOND))
+                .isTrue();
+        assertThat(script.cluster.time().runUntil(() -> !isChecking(node), 60 * PurgeScript.SECOND))
+                .isTrue();
+        return store.mentions("fetch") - before;
+    }
+
+    private void requirePurgedStayAway() {
+        assertThat(purged).allSatisfy(key -> assertThat(script.copies(key)).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMORY, 3", "DISK, 5"})
+    void check_asks_only_about_records_that_differ(EngineType engine, int nodes) {
+        purgeAfterCopying(engine, nodes);
+
+        startOn(script.b, filesOfSecond);
+
+        assertThat(awaitCheck(script.b)).isBetween(10, FEW);
+        requirePurgedStayAway();
+        assertThat(script.b.process().storage().keyCount())
+                .isEqualTo(store.replicatedBy(script.b).size() - purged.size());
+    }
+
+    @Test
+    @Tag("full")
+    void restarts_of_either_side_during_the_check_let_no_purged_value_return() {
+        purgeAfterCopying(EngineType.DISK, 3);
+        startOn(script.b, filesOfSecond);
+
+        for (SimNode node : List.of(script.a, script.b)) {
+            long scans = script.cluster.calls("bucket-digests");
+            script.cluster
+                    .time()
+                    .runUntil(() -> script.cluster.calls("bucket-digests") > scans, 20 * PurgeScript.SECOND);
+            assertThat(isChecking(script.b)).isTrue();
+            node.losePower();
+            node.start();
+        }
+
+        assertThat(awaitCheck(script.b)).isLessThan(FEW);
+        requirePurgedStayAway();
+    }
+
+    @Test
+    void tombstone_of_an_earlier_check_does_not_pass_for_its_value() {
+        purgeAfterCopying(EngineType.MEMORY, 3);
+        startOn(script.b, filesOfSecond);
+        awaitCheck(script.b);
+        List<Record> tombstones = purged.stream().map(script.b::held).toList();
+        List.of(script.a, script.c).forEach(node -> store.plant(node, tombstones));
+        // A transfer would also bring the tombstones.
+        store.drops = (from, call, send) -> call.path().startsWith("/internal/transfer");
+
+        startOn(script.b, filesOfSecond);
+        awaitCheck(script.b);
+
+        requirePurgedStayAway();
+    }
+
+    @Test
+    void equal_digests_of_other_old_files_spare_no_question() {
+        purgeAfterCopying(EngineType.MEMORY, 3);
+        store.drops = (from, call, send) -> call.path().equals("/internal/horizon")
+                && script.c.id().equals(call.headers().get(InternalHeaders.RECEIVER));
+        startOn(script.a, filesOfFirst);
+        startOn(script.b, filesOfSecond);
+
+        script.pass(20);
+
+        assertThat(List.of(script.a, script.b)).allMatch(LargeOldFilesTest::isChecking);
+        store.drops = (from, call, send) -> false;
+        assertThat(awaitCheck(script.b)).as("once the third replica reports").isLessThan(FEW);
+    }
+}

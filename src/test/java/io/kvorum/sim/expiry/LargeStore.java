@@ -1,0 +1,79 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.StorageMessages;
+import io.kvorum.node.storage.ScanLimits;
+import io.kvorum.peer.Wire;
+import io.kvorum.replication.BusyThresholds;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.runtime.SimNetwork;
+import io.kvorum.storage.EngineType;
+import io.kvorum.testing.Versions;
+import io.kvorum.version.Record;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** A cluster whose nodes hold enough records to compare digests, and which counts how often calls name those records. */
+final class LargeStore {
+    static final int KEYS = 1_200;
+
+    private static final String PREFIX = "planted-";
+    private static final int PAGE_RECORDS = 16;
+
+    final PurgeScript script;
+    final List<Record> records;
+    /** Drops the calls that it selects. */
+    SimNetwork.Holder drops = (from, call, send) -> false;
+
+    private final Map<String, Integer> mentions = new HashMap<>();
+
+    LargeStore(EngineType engine, int founders, int spare) {
+        script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, founders, spare, "{}", cluster -> {
+            int diskPercent = engine == EngineType.DISK ? 100 : 0;
+            ScanLimits scans = new ScanLimits(PAGE_RECORDS, ScanLimits.DEFAULT.digestSlices());
+            cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, scans));
+            cluster.network().holdBy(this::count);
+        });
+        records = IntStream.range(0, KEYS)
+                .mapToObj(i -> Versions.first(PREFIX + i, "writer@" + i, now(), "old"))
+                .toList();
+        script.cluster.running().forEach(node -> plant(node, replicatedBy(node)));
+    }
+
+    private boolean count(String from, Wire.Call call, Runnable send) {
+        if (call.body() != null) {
+            mentions.merge(call.path(), call.body().toString().split(PREFIX, -1).length - 1, Integer::sum);
+        }
+        return drops.holds(from, call, send);
+    }
+
+    /** How often the calls to this path below {@code /internal/} have named a planted key. */
+    int mentions(String path) {
+        return mentions.getOrDefault("/internal/" + path, 0);
+    }
+
+    long now() {
+        return script.a.clock().wallMillis();
+    }
+
+    List<Record> replicatedBy(SimNode node) {
+        return records.stream()
+                .filter(record -> node.process().replicasOf(record.key()).contains(node.id()))
+                .toList();
+    }
+
+    /** Stores the records on one node alone. */
+    void plant(SimNode node, List<Record> planted) {
+        for (int from = 0; from < planted.size(); from += 100) {
+            List<Record> part = planted.subList(from, Math.min(planted.size(), from + 100));
+            assertThat(script.ask(node, new StorageMessages.Receive(part))
+                            .result()
+                            .failures())
+                    .containsOnlyNulls();
+        }
+    }
+}
