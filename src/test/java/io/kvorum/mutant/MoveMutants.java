@@ -268,10 +268,18 @@ final class MoveMutants {
             Mutant.of(
                             "joining-node-keeps-old-records",
                             "A joining node keeps the copies of a move that was called off.")
-                    .in("replication/moves/JoinerReset.java", "? remove(page)", "? Future.succeededFuture(page)")
+                    .in(
+                            "replication/moves/JoinerReset.java",
+                            "? remove(page.records()).map(page)",
+                            "? Future.succeededFuture(page)")
                     .caughtByTest(
                             RECORDS + "newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back",
                             "a purge must come between two moves"),
+            Mutant.of("reset-is-not-durable", "A crash brings back the records that a joining node has dropped.")
+                    .in("replication/moves/JoinerReset.java", "ports.persistRemovals()", "Future.succeededFuture()")
+                    .caughtByTest(
+                            "sim.moves.JoinerResetSchedulesTest#reset_continues_after_a_restart_and_no_power_loss_brings_its_records_back",
+                            "the power must fail just after the next move has begun"),
             Mutant.of(
                             "newcomer-is-a-member-at-once",
                             "An empty node becomes a member without a move, although all members answer.")

@@ -23,12 +23,14 @@ import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -167,6 +169,16 @@ final class ClusterMoves implements MovePorts, TopologyListener {
     @Override
     public Future<?> remove(Replicas.Held held) {
         return storage.purgeExpired(held);
+    }
+
+    @Override
+    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
+        return storage.beginBulkRemoval(isAllowed);
+    }
+
+    @Override
+    public Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request) {
+        return storage.removeNext(request);
     }
 
     @Override

@@ -1,31 +1,57 @@
 package io.kvorum.replication.moves;
 
+import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Replicas;
+import io.kvorum.replication.purge.BulkRemoval;
+import io.kvorum.replication.task.Task;
+import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
  * Empties a joining node before its move. The node may still hold copies from a move that was called off, or files from
  * an earlier membership. Purges do not consult a joining node, so those records could resurrect deleted keys. The node
  * accepts no records until a move names it.
+ *
+ * <p>More than a page of records goes in a {@link BulkRemoval}. Snapshots make its removals durable along the way, so a
+ * restart finds mostly what is left.
  */
 final class JoinerReset {
     private final MovePorts ports;
-    private final BooleanSupplier isDue;
-    /** The number of removed records that a crash would still bring back. */
+    private final Tasks tasks;
+    private final BooleanSupplier isOutsider;
+    private final BooleanSupplier isSettled;
+    /** The number of records removed since the last report. */
     private long removed;
+
+    /** Whether a crash may still bring removed records back. */
+    private boolean isUnsaved;
+
+    /** Null unless a bulk removal has begun and not ended. */
+    private Bulk bulk;
 
     private boolean running;
     private boolean isEmpty;
 
+    /** A bulk removal of all records, and the task that shows its progress. */
+    private record Bulk(BulkRemoval.Request request, Task task) {}
+
     /**
      * Creates the reset without starting it.
      *
-     * @param isDue whether the node's disk says that it is not a replica, and no move makes it one
+     * @param isOutsider whether the node is not a replica, and no move makes it one. Also called on the store's thread
+     * @param isSettled whether the node's disk says so too
      */
-    JoinerReset(MovePorts ports, BooleanSupplier isDue) {
+    JoinerReset(MovePorts ports, Tasks tasks, BooleanSupplier isOutsider, BooleanSupplier isSettled) {
         this.ports = ports;
-        this.isDue = isDue;
+        this.tasks = tasks;
+        this.isOutsider = isOutsider;
+        this.isSettled = isSettled;
     }
 
     boolean isEmpty() {
@@ -35,28 +61,41 @@ final class JoinerReset {
     /** Notes that the node is a replica in some layout, and accepts records again. */
     void takesRecords() {
         isEmpty = false;
+        if (!running) {
+            endBulk();
+        }
+    }
+
+    private boolean isDue() {
+        return isOutsider.getAsBoolean() && isSettled.getAsBoolean();
     }
 
     /**
-     * Starts the reset if it is due. Call this when the member list changes, and periodically because the disk may have
-     * failed earlier.
+     * Starts or continues the reset if it is due. Call this when the member list changes, and periodically because the
+     * storage may have refused a step.
      */
     void advance() {
-        if (!running && !isEmpty && isDue.getAsBoolean()) {
-            running = true;
+        if (running || isEmpty || !isDue()) {
+            return;
+        }
+        running = true;
+        if (bulk == null) {
             walk(null);
+        } else {
+            removeNext();
         }
     }
 
     private void walk(String cursor) {
         ports.walk(cursor)
-                .compose(page -> isDue.getAsBoolean() ? remove(page) : Future.failedFuture("A move has begun"))
-                .onComplete(this::walked, failure -> running = false);
+                .compose(page -> isDue() ? remove(page.records()).map(page) : Future.failedFuture("A move has begun"))
+                .onComplete(this::walked, this::failed);
     }
 
-    private Future<RecordWalk.Page> remove(RecordWalk.Page page) {
-        removed += page.records().size();
-        return Future.all(page.records().stream().map(ports::remove).toList()).map(page);
+    private Future<?> remove(List<Replicas.Held> records) {
+        removed += records.size();
+        isUnsaved |= !records.isEmpty();
+        return Future.all(records.stream().map(ports::remove).toList());
     }
 
     /**
@@ -64,21 +103,73 @@ final class JoinerReset {
      * ends only after a scan that finds nothing.
      */
     private void walked(RecordWalk.Page page) {
-        if (page.cursor() != null) {
+        if (page.cursor() != null && !page.records().isEmpty()) {
+            ports.beginBulkRemoval(isOutsider).onComplete(this::beginBulk, this::failed);
+        } else if (page.cursor() != null) {
             walk(page.cursor());
-        } else if (removed > 0) {
-            ports.persistRemovals()
-                    .onComplete(
-                            done -> {
-                                ports.emptied(removed);
-                                removed = 0;
-                                walk(null);
-                            },
-                            failure -> running = false);
+        } else if (isUnsaved) {
+            persist();
         } else {
             running = false;
-            isEmpty = isDue.getAsBoolean();
+            isEmpty = isDue();
             ports.wakeVoters();
+        }
+    }
+
+    private void beginBulk(long number) {
+        bulk = new Bulk(
+                new BulkRemoval.Request(number, KeyRanges.ALL, position -> true, record -> false),
+                tasks.begin(TaskKind.CLEANUP));
+        removeNext();
+    }
+
+    private void removeNext() {
+        ports.removeNext(bulk.request())
+                .compose(step -> {
+                    removed += step.removed();
+                    return isOutsider.getAsBoolean()
+                            ? remove(step.unconfirmed()).map(step)
+                            : Future.failedFuture("A move has begun");
+                })
+                .compose(step -> bulk.task()
+                        .advanced(removed / ((double) removed + step.left()), step.removedBytes())
+                        .map(step))
+                .onComplete(this::stepped, this::failed);
+    }
+
+    private void stepped(BulkRemoval.Step step) {
+        if (step.hasMore()) {
+            removeNext();
+        } else {
+            endBulk();
+            persist();
+        }
+    }
+
+    private void endBulk() {
+        if (bulk != null) {
+            bulk.task().end();
+            bulk = null;
+        }
+    }
+
+    private void persist() {
+        ports.persistRemovals()
+                .onComplete(
+                        done -> {
+                            ports.emptied(removed);
+                            removed = 0;
+                            isUnsaved = false;
+                            walk(null);
+                        },
+                        this::failed);
+    }
+
+    /** A bulk removal outlasts a refused step, because a new one would first count all records again. */
+    private void failed(Throwable failure) {
+        running = false;
+        if (!isOutsider.getAsBoolean() || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
+            endBulk();
         }
     }
 }

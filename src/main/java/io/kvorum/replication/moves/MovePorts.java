@@ -3,8 +3,10 @@ package io.kvorum.replication.moves;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
 import io.vertx.core.Future;
+import java.util.function.BooleanSupplier;
 
 /**
  * The ports that moves use to reach other nodes, local storage and the voters. Used on the coordinator's event loop.
@@ -24,6 +26,12 @@ public interface MovePorts {
 
     /** Removes a record unless it has changed. */
     Future<?> remove(Replicas.Held held);
+
+    /** See {@link BulkRemoval#begin}. */
+    Future<Long> beginBulkRemoval(BooleanSupplier isAllowed);
+
+    /** See {@link BulkRemoval#next}. */
+    Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request);
 
     /** Completes when no crash can bring back the removed records. */
     Future<Void> persistRemovals();

@@ -10,10 +10,12 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.members.Membership;
+import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** The capacity checks of changes beside a dead member. One copy of all keys takes 100 MiB, and the member d is dead. */
@@ -83,6 +85,16 @@ class CapacityTest implements MovePorts {
 
     @Override
     public Future<?> remove(Replicas.Held held) {
+        throw new AssertionError("A capacity check removes no records");
+    }
+
+    @Override
+    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
+        throw new AssertionError("A capacity check removes no records");
+    }
+
+    @Override
+    public Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request) {
         throw new AssertionError("A capacity check removes no records");
     }
 
