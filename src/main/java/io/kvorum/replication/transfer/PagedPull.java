@@ -21,6 +21,7 @@ final class PagedPull {
     private String cursor;
     private long records;
     private int failures;
+    private int refusals;
     private boolean stopped;
 
     /**
@@ -54,12 +55,21 @@ final class PagedPull {
         if (stopped) {
             return;
         }
-        ports.source()
-                .next(source, request, cursor)
-                .compose(page -> stopped
-                        ? Future.succeededFuture(page)
-                        : ports.merge().apply(page.records()).map(page))
-                .onComplete(this::merged, this::failed);
+        ports.source().next(source, request, cursor).onComplete(this::merge, this::failed);
+    }
+
+    private void merge(TransferPage page) {
+        if (stopped) {
+            return;
+        }
+        ports.merge().apply(page.records()).onComplete(done -> merged(page), refusal -> {
+            // This node's storage refuses pages while it catches up on compactions. That is no failure of the source.
+            if (ReplicaFailures.is(refusal, FailureCode.OVERLOADED)) {
+                ports.scheduler().after(ports.backoff().delayMillis(++refusals), this::next);
+            } else {
+                failed(refusal);
+            }
+        });
     }
 
     private void merged(TransferPage page) {
@@ -67,6 +77,7 @@ final class PagedPull {
             return;
         }
         failures = 0;
+        refusals = 0;
         records += page.records().size();
         cursor = page.cursor();
         // The source reads the ranges only from the first request, and they can be long.

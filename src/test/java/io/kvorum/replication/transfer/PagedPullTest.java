@@ -1,0 +1,61 @@
+package io.kvorum.replication.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.Backoff;
+import io.kvorum.cluster.Member;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.ring.RingMembers;
+import io.kvorum.testing.Versions;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PagedPullTest {
+    private static final TransferPage PAGE =
+            new TransferPage(List.of(Versions.first("k", "node1@1", 1, "v")), null, 1, TransferPage.State.WHOLE);
+    private static final KvorumException OVERLOADED = new KvorumException(FailureCode.OVERLOADED, "Compaction lags");
+
+    private final VirtualTime time = new VirtualTime();
+    private Future<TransferPage> answer = Future.succeededFuture(PAGE);
+    private Future<Void> merge = Future.succeededFuture();
+    private int requests;
+
+    private Future<Void> pull() {
+        TransferSource source = (member, request, cursor) -> {
+            requests++;
+            return answer;
+        };
+        RangeTransfer.Ports ports = new RangeTransfer.Ports(
+                null, source, records -> merge, null, null, time.scheduler(), new Backoff(100, 5_000, () -> 0), null, null, null, null);
+        TransferRequest request = new TransferRequest("node2", RingMembers.NONE, RingMembers.NONE, 0);
+        return new PagedPull(new Member("node1", "localhost:1"), request, ports, page -> Future.succeededFuture()).start();
+    }
+
+    @Test
+    void overloaded_source_is_left_to_the_others_after_three_attempts() {
+        answer = Future.failedFuture(OVERLOADED);
+
+        Future<Void> pulled = pull();
+        time.advance(60_000);
+
+        assertThat(pulled.cause()).isSameAs(OVERLOADED);
+        assertThat(requests).isEqualTo(3);
+    }
+
+    @Test
+    void pull_backs_off_for_as_long_as_this_node_is_overloaded() {
+        merge = Future.failedFuture(OVERLOADED);
+        Future<Void> pulled = pull();
+        time.advance(60_000);
+        assertThat(pulled.isComplete()).isFalse();
+        assertThat(requests).isBetween(4, 40);
+
+        merge = Future.succeededFuture();
+        time.advance(5_000);
+
+        assertThat(pulled.succeeded()).isTrue();
+    }
+}
