@@ -29,9 +29,20 @@ class PagedPullTest {
             return answer;
         };
         RangeTransfer.Ports ports = new RangeTransfer.Ports(
-                null, source, records -> merge, null, null, time.scheduler(), new Backoff(100, 5_000, () -> 0), null, null, null, null);
+                null,
+                source,
+                records -> merge,
+                null,
+                null,
+                time.scheduler(),
+                new Backoff(100, 5_000, () -> 0),
+                null,
+                null,
+                null,
+                null);
         TransferRequest request = new TransferRequest("node2", RingMembers.NONE, RingMembers.NONE, 0);
-        return new PagedPull(new Member("node1", "localhost:1"), request, ports, page -> Future.succeededFuture()).start();
+        return new PagedPull(new Member("node1", "localhost:1"), request, ports, page -> Future.succeededFuture())
+                .start();
     }
 
     @Test
