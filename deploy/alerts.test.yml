@@ -385,6 +385,7 @@ tests:
       - {series: 'kvorum_move_pending{instance="kv1"}', values: 1x200}
       - {series: 'kvorum_task_running{instance="kv4", kind="move"}', values: 1x200}
       - {series: 'kvorum_task_idle_seconds{instance="kv4", kind="move"}', values: 0x119 0+60x80}
+      - {series: 'kvorum_task_done_ratio{instance="kv4", kind="move"}', values: 0+0.005x119 0.6x80}
     alert_rule_test:
       - {alertname: KvorumTaskStalled, eval_time: 120m, exp_alerts: []}
       - {alertname: KvorumMoveUnfinished, eval_time: 180m, exp_alerts: []}
@@ -395,6 +396,25 @@ tests:
             exp_annotations:
               summary: "kv1 has waited an hour for a layout change to finish: see kvorum cluster status"
               runbook: src/docs/operate/runbook.md#a-move-does-not-end
+
+  - name: a move that starts over again and again raises the alert, and the next move is not measured against it
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_move_pending{instance="kv1"}', values: 1x104 0x4 1x90}
+      - {series: 'kvorum_task_running{instance="kv4", kind="move"}', values: 1x19 0 1x19 0 1x19 0 1x19 0 1x19 0x5 1x90}
+      - {series: 'kvorum_task_idle_seconds{instance="kv4", kind="move"}', values: 0x200}
+      - series: kvorum_task_done_ratio{instance="kv4", kind="move"}
+        values: 0+0.04x19 NaN 0+0.04x19 NaN 0+0.04x19 NaN 0+0.04x19 NaN 0+0.04x19 NaN NaN NaN NaN NaN NaN 0+0.005x90
+    alert_rule_test:
+      - {alertname: KvorumMoveUnfinished, eval_time: 75m, exp_alerts: []}
+      - alertname: KvorumMoveUnfinished
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has waited an hour for a layout change to finish: see kvorum cluster status"
+              runbook: src/docs/operate/runbook.md#a-move-does-not-end
+      - {alertname: KvorumMoveUnfinished, eval_time: 195m, exp_alerts: []}
 
   - name: stalled tasks of a kind share an alert, unless their node is sick or waits for a dead member, which a backup does not
     interval: 1m

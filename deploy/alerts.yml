@@ -179,12 +179,18 @@ groups:
             Acknowledged locks, fencing tokens and counter updates may be lost
           runbook: src/docs/operate/runbook.md#voters-are-lost
 
-      # Meanwhile no tombstone is purged, and a lone node that waits for a third still keeps the only copies. Time in which some
-      # node copies keys does not count, because a large move takes hours.
+      # How far each node has ever come with the pending change. A move that is called off starts over, and this stays.
+      - record: kvorum:move_highest_share
+        expr: >-
+          max without (kind) (kvorum_task_done_ratio{kind="move"} >= 0 or kvorum:move_highest_share)
+          and on (namespace, service) kvorum_move_pending == 1
+
+      # Meanwhile no tombstone is purged, and a lone node that waits for a third still keeps the only copies. The hour begins anew
+      # whenever some node gets further than before, because a large move takes hours.
       - alert: KvorumMoveUnfinished
         expr: >-
           kvorum_move_pending == 1
-          unless on (namespace, service) (kvorum_task_running{kind="move"} > 0 and kvorum_task_idle_seconds < 300)
+          unless on (namespace, service) changes(kvorum:move_highest_share[5m]) > 0
         for: 1h
         labels: {severity: warning}
         annotations:

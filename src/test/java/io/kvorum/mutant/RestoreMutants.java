@@ -35,7 +35,10 @@ final class RestoreMutants {
                     .in(RUN, "!target.equals(now)", "false")
                     .caughtByTest(TEST + "nodes_that_return_as_another_cluster_fail_the_restore", WHY),
             Mutant.of("wait-ignores-progress", "`--wait` gives up after ten minutes although keys are being copied.")
-                    .in("cli/cluster/Waiting.java", "tasks.idleSeconds().ifPresent(limit::progressed);", "")
+                    .in("cli/cluster/Waiting.java", "shares.idleSeconds(tasks).ifPresent(limit::progressed);", "")
+                    .caughtByTest("cli.cluster.WaitLimitTest", WHY),
+            Mutant.of("wait-follows-a-loop", "`--wait` never gives up on a move that keeps starting over.")
+                    .in("cli/cluster/HighestShares.java", "return !mark.isRepeating();", "return mark != null;")
                     .caughtByTest("cli.cluster.WaitLimitTest", WHY),
             Mutant.of("lanes-split-a-key", "The writes of one key go to different nodes at the same time.")
                     .in("cli/transfer/Lane.java", "nodes.computeIfAbsent(key, nodeOf)", "nodeOf.apply(key)")

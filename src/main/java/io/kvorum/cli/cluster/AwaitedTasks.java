@@ -4,42 +4,49 @@ import io.kvorum.cli.terminal.Figures;
 import io.kvorum.replication.task.TaskKind;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The long tasks that a change of the members waits for. Nodes before 0.6.0 report none. */
 final class AwaitedTasks {
-    static final AwaitedTasks NONE = new AwaitedTasks(List.of());
+    static final AwaitedTasks NONE = new AwaitedTasks(Map.of());
 
     private static final List<String> KINDS = Stream.of(
                     TaskKind.REBUILD, TaskKind.TRANSFER, TaskKind.MOVE, TaskKind.OLD_FILES_CHECK)
             .map(TaskKind::wireName)
             .toList();
 
-    private final List<JsonObject> tasks;
+    private final Map<String, List<JsonObject>> byNode;
 
-    private AwaitedTasks(List<JsonObject> tasks) {
-        this.tasks = tasks;
+    private AwaitedTasks(Map<String, List<JsonObject>> byNode) {
+        this.byNode = byNode;
     }
 
     /** @param status as {@code GET /cluster/status} answers */
     static AwaitedTasks in(JsonObject status) {
-        return new AwaitedTasks(Stream.of("nodes", "joining")
+        Map<String, List<JsonObject>> byNode = new LinkedHashMap<>();
+        Stream.of("nodes", "joining")
                 .flatMap(list -> LayoutText.objects(status, list).stream())
-                .flatMap(node -> LayoutText.objects(node, "tasks").stream())
-                .filter(task -> KINDS.contains(task.getString("kind")))
-                .toList());
+                .filter(node -> node.getValue("tasks") != null)
+                .forEach(node -> byNode.put(
+                        node.getString("id"),
+                        LayoutText.objects(node, "tasks").stream()
+                                .filter(task -> KINDS.contains(task.getString("kind")))
+                                .toList()));
+        return new AwaitedTasks(byNode);
     }
 
-    /** How long ago the last of them made progress. */
-    OptionalLong idleSeconds() {
-        return tasks.stream().mapToLong(task -> task.getLong("idleSeconds")).min();
+    /** The tasks of each node that has reported, even if it runs none. */
+    Map<String, List<JsonObject>> byNode() {
+        return byNode;
     }
 
     /** The share done and the time left of the task that is furthest behind, to append to a state; empty if unknown. */
     String clause() {
-        return tasks.stream()
+        return byNode.values().stream()
+                .flatMap(List::stream)
                 .filter(task -> task.getValue("done") != null)
                 .min(Comparator.comparing(task -> task.getDouble("done")))
                 .map(task -> "; " + Figures.percent(task.getDouble("done")) + " done" + timeLeft(task))

@@ -21,6 +21,7 @@ final class Waiting implements AutoCloseable {
     private final Console console;
     private final Session session;
     private final WaitLimit limit;
+    private final HighestShares shares = new HighestShares();
     private Future<Void> reminder = Future.succeededFuture();
 
     /** How many columns the line of progress takes on the screen. */
@@ -64,7 +65,7 @@ final class Waiting implements AutoCloseable {
 
     /** Whether to give up, given the tasks that are running now. */
     boolean isOver(AwaitedTasks tasks) {
-        tasks.idleSeconds().ifPresent(limit::progressed);
+        shares.idleSeconds(tasks).ifPresent(limit::progressed);
         return limit.isOver();
     }
 

@@ -28,10 +28,43 @@ class WaitLimitTest {
     }
 
     private boolean isOverAfter(Waiting waiting, long seconds, String kind, long idleSeconds) {
+        return isOverAfter(waiting, seconds, JsonArray.of(JsonObject.of("kind", kind, "idleSeconds", idleSeconds)));
+    }
+
+    private boolean isOverAfter(Waiting waiting, long seconds, JsonArray tasks) {
         clock.advanceMillis(seconds * 1_000);
-        JsonObject task = JsonObject.of("kind", kind, "idleSeconds", idleSeconds);
-        return waiting.isOver(
-                AwaitedTasks.in(JsonObject.of("joining", JsonArray.of(JsonObject.of("tasks", JsonArray.of(task))))));
+        JsonObject node = JsonObject.of("id", "node4", "tasks", tasks);
+        return waiting.isOver(AwaitedTasks.in(JsonObject.of("joining", JsonArray.of(node))));
+    }
+
+    private static JsonArray busyAt(double share) {
+        return JsonArray.of(JsonObject.of("kind", "move", "idleSeconds", 0, "done", share));
+    }
+
+    @Test
+    void a_move_that_starts_over_makes_progress_only_beyond_its_highest_share() {
+        Waiting waiting = waiting(WaitLimit.withoutProgress(clock));
+        assertThat(isOverAfter(waiting, 300, busyAt(0.4))).isFalse();
+        assertThat(isOverAfter(waiting, 300, busyAt(0.1))).isFalse();
+        assertThat(isOverAfter(waiting, 299, busyAt(0.5))).isFalse();
+        assertThat(isOverAfter(waiting, 599, busyAt(0.1))).isFalse();
+        assertThat(isOverAfter(waiting, 1, busyAt(0.5))).isTrue();
+    }
+
+    @Test
+    void a_move_that_always_fails_at_once_makes_no_progress() {
+        Waiting waiting = waiting(WaitLimit.withoutProgress(clock));
+        assertThat(isOverAfter(waiting, 1, busyAt(0))).isFalse();
+        assertThat(isOverAfter(waiting, 300, JsonArray.of())).isFalse();
+        assertThat(isOverAfter(waiting, 300, busyAt(0))).isTrue();
+    }
+
+    @Test
+    void a_slow_copy_makes_progress_at_one_share_also_after_a_missing_report() {
+        Waiting waiting = waiting(WaitLimit.withoutProgress(clock));
+        assertThat(isOverAfter(waiting, 1, busyAt(0.4))).isFalse();
+        assertThat(isOverAfter(waiting, 1, null)).isFalse();
+        assertThat(isOverAfter(waiting, 3_600, busyAt(0.4))).isFalse();
     }
 
     @Test
