@@ -54,7 +54,7 @@ spec:
 {{- $_ := unset $job "tokenKey" }}
 {{- $_ := set $job.mount "readOnly" true }}
 # Never runs by itself. `kubectl create job --from` makes a pod of it that only waits, so that `kubectl exec` can fetch or restore a backup.
-# With its args replaced by `restore FILE --resume`, the job restores by itself, and its next pod continues where the last one stopped.
+# With the args `restore FILE --resume --discover`, the job restores by itself, and its next pod continues where the last one stopped.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -146,6 +146,9 @@ class DiskCluster(Kvorum3):
         servers = ",".join(self.url_of(index) for index in FOUNDERS)
         return Server(f"kvorum-{arguments[0]}", [*self.launcher(), *arguments, "--server", servers], self.home)
 
+    def has_flag(self, command: str, flag: str) -> bool:
+        return flag in run_client([*self.launcher(), command, "--help"], PATIENCE_SECONDS)
+
     def version(self) -> str:
         return str(re.findall(r"\d+\.\d+\.\d+\S*", run_client([*self.launcher(), "version"], PATIENCE_SECONDS))[0])
 

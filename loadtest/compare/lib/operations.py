@@ -239,13 +239,14 @@ class Trial:
 
     def restore(self) -> None:
         """Into a new cluster."""
+        flags = ["--discover"] if self.cluster.has_flag("restore", "--discover") else []
         self.clients.close()
         for index in list(self.cluster.members):
             self.cluster.destroy(index)
         self.cluster.start_founders()
         if self.application:
             self.connect()
-        self.command("restore", "restore", self.backups)
+        self.command("restore", "restore", self.backups, *flags)
         self.cluster.compare(FOUNDERS, self.all, self.other_keys)
 
 

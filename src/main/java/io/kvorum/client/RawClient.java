@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static io.kvorum.client.http.HttpCall.ok;
 
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.client.failover.KeyRouting;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.HttpRequests;
 import io.kvorum.client.http.Payload;
@@ -270,6 +271,16 @@ public final class RawClient {
      */
     public Future<List<String>> batch(List<String> items) {
         return transport.send(batchCall(items), null);
+    }
+
+    /**
+     * Completes once the client has asked every node for its key ranges. After that, {@link #endpointFor} changes only
+     * when the cluster does. Never fails.
+     *
+     * @return whether each key has a replica among the client's endpoints, discovered ones included
+     */
+    public Future<Boolean> learnRouting() {
+        return transport.choice().learnedRouting().map(KeyRouting::reachesAllKeys);
     }
 
     /**

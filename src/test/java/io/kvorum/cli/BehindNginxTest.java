@@ -37,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client and command line with a real node behind a real nginx. */
 class BehindNginxTest {
@@ -172,6 +174,20 @@ class BehindNginxTest {
                 .contains("proxy");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"return 403", "return 404", "return 302 /login"})
+    void backup_and_restore_need_only_the_routes_of_keys(String refusal) throws IOException {
+        behind(Nginx.with(directory, "if ($uri !~ ^/kv) { " + refusal + "; } proxy_pass http://" + node() + ";"));
+        await(NODE.client().put("narrow:1", "saved"));
+        String backup = directory.resolve("narrow.backup").toString();
+        kvorum("backup", backup, "--prefix", "narrow:").succeeded();
+        await(NODE.client().delete("narrow:1"));
+
+        kvorum("restore", backup).succeeded();
+
+        assertThat(stored("narrow:1")).isEqualTo("saved");
+    }
+
     @Test
     void import_and_restore_write_all_that_can_pass_the_proxy() throws IOException {
         behindALimitOf16KiB();
@@ -181,9 +197,7 @@ class BehindNginxTest {
                     .encode());
         }
         Outcome imported = kvorum(
-                "import",
-                "--discover=false",
-                Files.write(directory.resolve("keys.ndjson"), lines).toString());
+                "import", Files.write(directory.resolve("keys.ndjson"), lines).toString());
         assertThat(imported.exit()).isNotZero();
         assertThat(imported.err()).contains("line 8", "proxy", "client_max_body_size");
         assertThat(await(NODE.client().count("file:"))).isEqualTo(19);
@@ -193,7 +207,7 @@ class BehindNginxTest {
         for (int i = 0; i < 20; i++) {
             await(NODE.client().delete("file:" + i));
         }
-        Outcome restored = kvorum("restore", backup, "--overwrite", "--discover=false");
+        Outcome restored = kvorum("restore", backup, "--overwrite");
         assertThat(restored.exit()).as(restored.err()).isZero();
         assertThat(await(NODE.client().count("file:"))).isEqualTo(19);
     }

@@ -8,7 +8,7 @@ final class RestoreMutants {
     private static final String TEST = "cli.transfer.RestoreRunTest#";
     private static final String WHY = "commands are not simulated";
     private static final String REPEAT = "run.run(() -> again.hasNext() ? again.next() : null);";
-    private static final String MISSING = "run.run(() -> nextMissing(backup, restored, pace));";
+    private static final String MISSING = "run.run(() -> nextMissing(backup, restored));";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("resume-trusts-one-replica", "A resumed restore skips the writes that were in flight.")
@@ -26,7 +26,7 @@ final class RestoreMutants {
                             "return bordersUpToLine < length;")
                     .caughtByTest(TEST + "after_any_interruptions_a_quorum_has_every_key", WHY),
             Mutant.of("resume-compares-only-names", "Another value under a key of the backup is not other data.")
-                    .in("cli/transfer/Comparison.java", " || !saved.puts().containsAll(held.puts())", "")
+                    .in("cli/transfer/BackupComparison.java", " || !saved.puts().containsAll(held.puts())", "")
                     .caughtByTest(TEST + "keys_and_values_that_the_backup_lacks_are_reported", WHY),
             Mutant.of("restore-gives-up-on-a-restart", "A restore waits only a minute for nodes that restart.")
                     .in(RUN, "Patience.forRestarts(cluster, report)", "new Patience(cluster, report)")

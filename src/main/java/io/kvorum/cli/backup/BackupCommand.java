@@ -12,7 +12,7 @@ import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.cli.transfer.BackupDigest;
 import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupRun;
-import io.kvorum.cli.transfer.BackupWriter;
+import io.kvorum.cli.transfer.Pace;
 import io.kvorum.cli.transfer.Predecessor;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
@@ -245,29 +245,23 @@ public final class BackupCommand extends ClientCommand {
             BackupDigest.Kind digest =
                     directory != null && run.hasVersions() ? BackupDigest.Kind.XXH3 : BackupDigest.Kind.SHA_256;
             BackupHeader header = new BackupHeader(digest, now, prefix, run.origin(), r.text());
-            destination.take(new NewBackup(header, compress, run.hasVersions(), (writer, predecessor, formerKeys) -> {
+            // The task ends with the session, so it also covers the verification.
+            Task task = cluster.begin(TaskKind.BACKUP);
+            NewBackup.Content content = (writer, predecessor, formerKeys) -> {
                 expectedKeys = formerKeys.isPresent()
                         ? Future.succeededFuture(formerKeys.getAsLong())
                         : cluster.estimateKeys(prefix);
-                copy(cluster, run, writer, predecessor);
+                run.writeTo(writer, predecessor, cluster.pace(task, () -> share(writer.keys())));
+                written = writer.keys();
+                incomplete = writer.isIncomplete();
                 progress.done();
-            }));
+            };
+            Pace reading = cluster.pace(task, () -> share(written));
+            destination.take(new NewBackup(header, compress, run.hasVersions(), reading, content));
             if (written == 0 && !prefix.isEmpty()) {
                 progress.warn("there are no keys" + Writing.under(prefix));
             }
         }
-    }
-
-    private void copy(ClusterCalls cluster, BackupRun run, BackupWriter writer, Predecessor predecessor)
-            throws IOException {
-        Task task = cluster.begin(TaskKind.BACKUP);
-        try {
-            run.writeTo(writer, predecessor, cluster.pace(task, () -> share(writer.keys())));
-        } finally {
-            task.end();
-        }
-        written = writer.keys();
-        incomplete = writer.isIncomplete();
     }
 
     /** NaN while the number of keys is unknown. There may be more than expected, so it stays below 1. */

@@ -1,21 +1,26 @@
 package io.kvorum.cli.backup;
 
 import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.terminal.Console;
 import picocli.CommandLine.Option;
 
-/** {@code --discover} of the commands that write many keys. */
+/**
+ * {@code --discover} of the commands that write many keys. It is off by default, because advertised addresses bypass a
+ * proxy, and those of a cluster on cloned disks may lead to the original, which has the same id.
+ */
 final class DiscoverOption {
     @Option(
             names = "--discover",
-            arity = "1",
-            paramLabel = "BOOL",
-            description = "Also write to reachable members that --server does not list (default true). Use false to"
-                    + " keep all requests on a proxy.")
-    private boolean discover = true;
+            description = "Also write to the members that --server does not list, at their advertised addresses."
+                    + " This bypasses a proxy.")
+    private boolean discover;
 
-    void applyTo(ClusterCalls cluster) {
-        if (!discover) {
-            cluster.useOnlyGivenServers();
+    void applyTo(ClusterCalls cluster, Console console) {
+        if (discover) {
+            cluster.discover();
+        } else {
+            cluster.whenForwarded(() -> console.tell("hint: some keys are forwarded to members that --server does not"
+                    + " list. Listing them, or adding --discover, is faster"));
         }
     }
 }

@@ -97,7 +97,7 @@ public final class ImportCommand extends ClientCommand {
         ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues);
         ExpiryItems.TtlUnit unit = ttlUnit == null && csv.namesTtlInMillis() ? ExpiryItems.TtlUnit.MS : ttlUnit;
         askOften(cluster -> FileFailures.named("Reading", Input.name(file), () -> {
-            discover.applyTo(cluster);
+            discover.applyTo(cluster, console());
             try (Input input = Input.open(file, console());
                     Items items = new ExpiryItems(Formats.open(input.stream(), options), zone, unit)) {
                 ImportRun run = Writing.write(

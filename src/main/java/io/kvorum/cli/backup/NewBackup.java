@@ -4,6 +4,7 @@ import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.cli.transfer.GzipBlocks;
+import io.kvorum.cli.transfer.Pace;
 import io.kvorum.cli.transfer.Predecessor;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,8 +14,9 @@ import java.util.OptionalLong;
  * A backup that is about to be written.
  *
  * @param hasVersions whether it can use a predecessor
+ * @param reading hears of the progress while its file is read back, to be continued or verified
  */
-record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions, Content content) {
+record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions, Pace reading, Content content) {
     /** Where the keys come from. */
     interface Content {
         /**

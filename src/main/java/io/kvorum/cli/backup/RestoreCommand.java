@@ -14,13 +14,13 @@ import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.cli.transfer.ImportRun;
 import io.kvorum.cli.transfer.ImportRun.Mode;
 import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.transfer.RestoreProgress;
 import io.kvorum.cli.transfer.RestoreRun;
 import io.kvorum.cli.transfer.RestoredEntries;
 import io.kvorum.cli.transfer.SetAsideItems;
 import io.kvorum.client.KeyPage;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
-import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.runtime.SystemClock;
 import java.io.BufferedInputStream;
@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
             "never replaces a value, and skips corrupt lines.",
             "%nExamples:",
             "  kvorum restore monday.backup",
-            "  kvorum restore monday.backup --resume",
+            "  kvorum restore monday.backup --resume --discover",
             "  kvorum restore monday.backup.gz --overwrite",
             "  kvorum restore monday.backup --prefix user: --missing-only --dry-run",
             "  kvorum restore set-aside-1795387444489.ndjson --key user:7",
@@ -135,7 +135,7 @@ public final class RestoreCommand extends ClientCommand {
             if (resume) {
                 requireResumable();
             }
-            discover.applyTo(cluster);
+            discover.applyTo(cluster, console());
             String source = BackupDirectory.resolve(file, console());
             try (Input raw = Input.open(source, console())) {
                 BufferedInputStream text = SetAsideItems.text(raw.stream());
@@ -145,8 +145,10 @@ public final class RestoreCommand extends ClientCommand {
                 } else if (!chosen.isEmpty() || asSiblings) {
                     throw usage("--key and --as-siblings require a set-aside file. For a backup, use --prefix");
                 } else {
-                    verify(source);
-                    restore(cluster, input, source);
+                    RestoreProgress passes = new RestoreProgress(
+                            share -> dryRun ? Pace.UNLIMITED : cluster.pace(cluster.begin(TaskKind.RESTORE), share));
+                    verify(source, passes);
+                    restore(cluster, input, source, passes);
                 }
             }
         }));
@@ -199,13 +201,13 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     /** A pipe can be read only once, so its lines are checked as they are written. */
-    private void verify(String source) throws IOException {
+    private void verify(String source, RestoreProgress passes) throws IOException {
         if (!isFile(source)) {
             return;
         }
         try (Input input = Input.open(source, console())) {
             BackupReader backup = new BackupReader(input.stream());
-            long unused = backup.verify();
+            passes.verify(backup, input::part);
             if (backup.isIncomplete() && !partial) {
                 throw CliException.incomplete(
                         "The backup is partial", ". Nothing was restored; use --partial to restore it anyway");
@@ -213,7 +215,7 @@ public final class RestoreCommand extends ClientCommand {
         }
     }
 
-    private void restore(ClusterCalls cluster, Input input, String source) throws IOException {
+    private void restore(ClusterCalls cluster, Input input, String source, RestoreProgress passes) throws IOException {
         String wanted = Objects.requireNonNullElse(prefix, "");
         BackupReader backup = new BackupReader(input.stream(), wanted);
         String scope = narrower(wanted, backup.prefix());
@@ -222,7 +224,7 @@ public final class RestoreCommand extends ClientCommand {
         }
         ImportRun run = dryRun
                 ? Writing.write(cluster, console(), input, backup, Mode.DRY_RUN, "Nothing was written")
-                : write(cluster, input, backup, source, scope);
+                : write(cluster, backup, source, scope, passes);
         if (prefix != null && run.foundNothing()) {
             console().tell("warning: the backup has no keys" + Writing.under(prefix));
         }
@@ -234,22 +236,22 @@ public final class RestoreCommand extends ClientCommand {
         }
     }
 
-    private ImportRun write(ClusterCalls cluster, Input input, BackupReader backup, String source, String scope)
+    private ImportRun write(
+            ClusterCalls cluster, BackupReader backup, String source, String scope, RestoreProgress passes)
             throws IOException {
-        try (Progress progress = new Progress(console(), keys -> input.part(), howToResume(source))) {
+        try (Progress progress = new Progress(console(), keys -> passes.share(), howToResume(source))) {
             RestoreRun restore = new RestoreRun(cluster, cluster::destination, progress);
-            Task task = cluster.begin(TaskKind.RESTORE);
-            RestoredEntries restored = resume
-                    ? compare(cluster, restore, source, scope, cluster.pace(task, () -> Double.NaN))
-                    : new RestoredEntries();
+            RestoredEntries restored =
+                    resume ? compare(cluster, restore, source, scope, passes) : new RestoredEntries();
             Mode mode = missingOnly ? Mode.MISSING_ONLY : Mode.OVERWRITE;
-            ImportRun run = restore.write(backup, restored, mode, new SystemClock(), cluster.pace(task, input::part));
+            ImportRun run = restore.write(backup, restored, mode, new SystemClock(), passes.follow(backup, restore));
             Writing.finish(run, mode, backup, progress);
             return run;
         }
     }
 
-    private RestoredEntries compare(ClusterCalls cluster, RestoreRun restore, String source, String scope, Pace pace)
+    private RestoredEntries compare(
+            ClusterCalls cluster, RestoreRun restore, String source, String scope, RestoreProgress passes)
             throws IOException {
         boolean acceptsOtherData = overwrite || missingOnly;
         if (!acceptsOtherData) {
@@ -258,7 +260,8 @@ public final class RestoreCommand extends ClientCommand {
             });
         }
         try (Input input = Input.open(source, console())) {
-            RestoredEntries restored = restore.compare(new BackupReader(input.stream(), scope), scope, pace, key -> {
+            BackupReader backup = new BackupReader(input.stream(), scope);
+            RestoredEntries restored = restore.compare(backup, scope, passes.follow(backup, restore), key -> {
                 if (!acceptsOtherData) {
                     throw notEmpty(
                             "The cluster has a value that is not in this backup, at the key " + KeySpelling.of(key),

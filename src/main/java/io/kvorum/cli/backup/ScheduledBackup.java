@@ -187,10 +187,10 @@ final class ScheduledBackup {
                 : Optional.of("it was written with another --r or --compress, or in another format");
     }
 
-    private static Optional<Continued> cut(Unfinished part) {
+    private Optional<Continued> cut(Unfinished part) {
         try (FileChannel file = FileChannel.open(
                 part.file(), StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(new Continued(part, BackupReader.cutToContinue(file)));
+            return Optional.of(new Continued(part, BackupReader.cutToContinue(file, backup.reading())));
         } catch (IOException damaged) {
             return Optional.empty();
         }
@@ -217,7 +217,8 @@ final class ScheduledBackup {
         backup.fill(
                 file, writer, predecessor(), former == null ? OptionalLong.empty() : OptionalLong.of(former.keys()));
         try (InputStream written = file.readBack()) {
-            long unused = new BackupReader(written).verify();
+            long unused =
+                    new BackupReader(written).reportingTo(backup.reading()).verify();
         }
         file.commit();
     }

@@ -6,11 +6,11 @@ import io.kvorum.cli.transfer.Origin;
 import io.kvorum.cli.transfer.Pace;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.QuorumLevel;
 import io.kvorum.client.RawClient;
-import io.kvorum.client.RejectedException;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.task.Tasks;
@@ -25,23 +25,30 @@ import java.util.function.Supplier;
 public final class ClusterCalls implements Cluster, BackupPages {
     private static final int PAGE_KEYS = 1000;
 
+    /** A member that hangs must not hold up the first batch for a whole timeout. */
+    private static final long MAX_ROUTING_SECONDS = 5;
+
     private final Session session;
+    private final KvClientOptions options;
     private final RawClient raw;
     private final KvClient client;
     private final Tasks tasks;
-    /** The nodes that take batches: by default also the members that the command was not given. */
+    /** The nodes that take batches: those that the command was given, unless it {@linkplain #discover discovers} more. */
     private RawClient members;
 
+    /** Null until the first batch. */
     private BatchSender batches;
+
+    private Runnable whenForwarded = () -> {};
     private QuorumLevel readQuorum;
     private boolean acceptsTooFewReplicas;
     private Runnable whenPartial = () -> {};
 
     public ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
+        this.options = options;
         this.raw = RawClient.http(session.vertx(), options);
-        this.members = RawClient.http(session.vertx(), options.discover(true));
-        this.batches = new BatchSender(members);
+        this.members = raw;
         this.client = KvClient.http(session.vertx(), options);
         this.tasks = new CommandTasks(session, options);
     }
@@ -54,10 +61,14 @@ public final class ClusterCalls implements Cluster, BackupPages {
         return tasks.begin(kind);
     }
 
-    /** Sends no batch to a member that the command was not given. */
-    public void useOnlyGivenServers() {
-        members = raw;
-        batches = new BatchSender(raw);
+    /** Also sends batches to the members that the command was not given. Call this before the first batch. */
+    public void discover() {
+        members = RawClient.http(session.vertx(), options.discover(true));
+    }
+
+    /** Runs before the first batch if the nodes in use will have to forward some keys to other members. */
+    public void whenForwarded(Runnable reaction) {
+        whenForwarded = reaction;
     }
 
     /** Reports each step to the task, and waits for its rate limit. */
@@ -111,8 +122,24 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     @Override
     public Supplier<List<String>> batch(List<String> puts) {
+        if (batches == null) {
+            learnRouting();
+            batches = new BatchSender(members);
+        }
         Future<List<String>> outcomes = batches.send(puts);
         return () -> session.await(outcomes);
+    }
+
+    /**
+     * Lets each key keep its coordinator from the first batch on. Otherwise a later write of the key could go to a node
+     * whose clock is behind, and lose against the earlier one.
+     */
+    private void learnRouting() {
+        Future<Boolean> reachesAllKeys = members.learnRouting();
+        session.await(Future.any(reachesAllKeys, session.vertx().timer(MAX_ROUTING_SECONDS, TimeUnit.SECONDS)));
+        if (reachesAllKeys.succeeded() && !reachesAllKeys.result()) {
+            whenForwarded.run();
+        }
     }
 
     @Override
@@ -158,7 +185,10 @@ public final class ClusterCalls implements Cluster, BackupPages {
         try {
             JsonObject ranges = session.await(nodes.ranges());
             return Origin.of(ranges.getString("cluster"), ranges.getString("clusterId"));
-        } catch (RejectedException e) {
+        } catch (KvClientException e) {
+            if (Cluster.isOutage(e)) {
+                throw e;
+            }
             return Origin.UNKNOWN;
         }
     }

@@ -17,6 +17,7 @@ import java.util.zip.ZipException;
 /** Reads a {@linkplain BackupForm backup}, and finds out on the way whether it is whole and unchanged. */
 public final class BackupReader implements Items {
     private static final int TAIL_BYTES = 512;
+    private static final int STEP_BYTES = 256 << 10;
     private static final byte[] LINE_END = {'\n'};
     private static final Pattern LAST_LINE =
             Pattern.compile("(?:^|\n)(" + Pattern.quote(BackupForm.END) + "(\\d{1,18}),.*)$");
@@ -25,6 +26,8 @@ public final class BackupReader implements Items {
     private final BackupHeader header;
     private final BackupDigest digest;
     private final String wanted;
+    private Pace pace = Pace.UNLIMITED;
+    private long unreportedBytes;
     private long keys;
     private boolean ended;
     private boolean incomplete;
@@ -46,6 +49,17 @@ public final class BackupReader implements Items {
         digest = header.digest().begin();
         check(first);
         count(first);
+    }
+
+    /** Makes reading count as progress, also of lines that nobody uses. It takes nothing of the rate limit. */
+    public BackupReader reportingTo(Pace task) {
+        pace = task;
+        return this;
+    }
+
+    /** How many keys have been read so far, wanted or not. */
+    long keys() {
+        return keys;
     }
 
     public BackupHeader header() {
@@ -81,12 +95,12 @@ public final class BackupReader implements Items {
      *
      * @throws DamagedException when what remains is not intact
      */
-    public static BackupWriter.Beginning cutToContinue(FileChannel file) throws IOException {
+    public static BackupWriter.Beginning cutToContinue(FileChannel file, Pace pace) throws IOException {
         file.truncate(
                 GzipBlocks.isFormatOf(file)
                         ? GzipBlocks.lastBlockOf(file)
                         : ResumePoint.afterLineEnd(file, Math.max(0, ResumePoint.afterLineEnd(file, file.size()) - 1)));
-        BackupReader reader = new BackupReader(Channels.newInputStream(file.position(0)));
+        BackupReader reader = new BackupReader(Channels.newInputStream(file.position(0))).reportingTo(pace);
         byte[] last = null;
         for (byte[] line = reader.read(); line != null; line = reader.read()) {
             reader.check(line);
@@ -180,6 +194,11 @@ public final class BackupReader implements Items {
     private void count(byte[] line) {
         digest.update(line, line.length);
         digest.update(LINE_END, 1);
+        unreportedBytes += line.length;
+        if (unreportedBytes >= STEP_BYTES) {
+            unreportedBytes = 0;
+            pace.advanced(0);
+        }
     }
 
     @Override

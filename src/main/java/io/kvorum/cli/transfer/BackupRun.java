@@ -1,8 +1,6 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.client.KvClientException;
-import io.kvorum.client.UnavailableException;
-import io.kvorum.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.function.Supplier;
 
@@ -41,8 +39,7 @@ public final class BackupRun {
                     .get();
             return true;
         } catch (KvClientException e) {
-            boolean isOutage = e instanceof UnavailableException || e instanceof UnknownOutcomeException;
-            if (isOutage && (e.status() < 200 || e.status() >= 500)) {
+            if (Cluster.isOutage(e)) {
                 throw e;
             }
             String unused = cluster.page(prefix, null).get();

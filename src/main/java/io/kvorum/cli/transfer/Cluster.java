@@ -1,6 +1,8 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.client.KvClientException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -27,4 +29,10 @@ public interface Cluster {
 
     /** Waits before something is asked again. */
     void rest(long millis);
+
+    /** Whether waiting may help. If not, the request was refused, perhaps by a proxy that hides its route. */
+    static boolean isOutage(KvClientException failure) {
+        boolean mayPass = failure instanceof UnavailableException || failure instanceof UnknownOutcomeException;
+        return mayPass && (failure.status() < 200 || failure.status() >= 500);
+    }
 }

@@ -32,6 +32,7 @@ public final class ImportRun {
     private long refused;
     private long expired;
     private long existing;
+    private long unfinished;
     /** Set once the cluster has refused a condition for that reason. */
     private boolean keepsSiblings;
 
@@ -103,6 +104,11 @@ public final class ImportRun {
         return existing;
     }
 
+    /** Keys that are in flight, or have been read for the next round. */
+    long unfinished() {
+        return unfinished;
+    }
+
     /** Whether the file held nothing at all. */
     public boolean foundNothing() {
         return keys + refused + expired + existing == 0;
@@ -121,6 +127,7 @@ public final class ImportRun {
             long rests = patience.rests();
             List<Item.Entry> next = mode == Mode.AS_SIBLINGS ? addSiblings(batch, items) : write(batch, items);
             window.adapt(clock.nanoTime() - beganNanos, patience.rests() > rests);
+            unfinished -= batch.size();
             report.moved(keys);
             pace.advanced(puts(batch).stream().mapToLong(String::length).sum());
             batch = next;
@@ -252,6 +259,7 @@ public final class ImportRun {
                     break;
                 }
                 batch.add(entry);
+                unfinished++;
                 weight += entry.weight();
             }
         }

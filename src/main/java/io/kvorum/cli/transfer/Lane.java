@@ -19,6 +19,7 @@ public record Lane(String key, List<Integer> indexes) {
     private static final int LANES_OF_ONE_ADDRESS = 3;
 
     private static final int LONG_BATCH = 1_000;
+    private static final int LONG_BATCH_CHARS = 1_000_000;
     private static final String BEGINNING = "{\"key\":\"";
 
     /** @param nodeOf names the node for a key. It is asked once for each key, because its answer may change */
@@ -26,9 +27,14 @@ public record Lane(String key, List<Integer> indexes) {
         List<String> keys = requests.stream().map(Lane::keyOf).toList();
         Map<String, Object> nodes = new LinkedHashMap<>();
         List<Lane> lanes = group(keys, key -> nodes.computeIfAbsent(key, nodeOf));
-        return lanes.size() == 1 && keys.size() >= LONG_BATCH
+        return lanes.size() == 1 && isLong(requests)
                 ? group(keys, key -> Math.floorMod(key.hashCode(), LANES_OF_ONE_ADDRESS))
                 : lanes;
+    }
+
+    private static boolean isLong(List<String> requests) {
+        return requests.size() >= LONG_BATCH
+                || requests.stream().mapToLong(String::length).sum() >= LONG_BATCH_CHARS;
     }
 
     private static List<Lane> group(List<String> keys, Function<String, ?> laneOf) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,13 +22,12 @@ import java.util.function.Supplier;
  * </ol>
  */
 public final class RestoreRun {
-    private static final int SKIPS_PER_STEP = 1_000;
-
     private final Cluster cluster;
     private final Supplier<Origin> identity;
     private final Report report;
     private final Patience patience;
     private final Origin target;
+    private LongSupplier unfinished = () -> 0;
 
     /** @param identity asks which cluster responds, the first time right now */
     public RestoreRun(Cluster cluster, Supplier<Origin> identity, Report report) {
@@ -49,7 +49,7 @@ public final class RestoreRun {
      */
     public RestoredEntries compare(Items backup, String prefix, Pace pace, Consumer<String> otherData)
             throws IOException {
-        Comparison comparison = new Comparison(backup, pace, otherData);
+        BackupComparison comparison = new BackupComparison(backup, pace, otherData);
         new ExportRun(cluster, Report.IGNORED, patience).run(prefix, null, comparison);
         return comparison.restored();
     }
@@ -62,21 +62,24 @@ public final class RestoreRun {
     public ImportRun write(Items backup, RestoredEntries restored, Mode mode, Clock clock, Pace pace)
             throws IOException {
         ImportRun run = new ImportRun(cluster, report, clock, mode, ImportRun.Lookups.IGNORED, patience, pace);
+        unfinished = run::unfinished;
         List<Item.Entry> inDoubt = restored.inDoubt();
         Iterator<Item.Entry> again = inDoubt.iterator();
         run.run(() -> again.hasNext() ? again.next() : null);
-        run.run(() -> nextMissing(backup, restored, pace));
+        run.run(() -> nextMissing(backup, restored));
         run.countSkipped(restored.count() - inDoubt.size());
         requireSameCluster();
         return run;
     }
 
-    private static Item nextMissing(Items backup, RestoredEntries restored, Pace pace) throws IOException {
+    /** How many keys have been read in order to be written, and are not written yet. */
+    long unfinished() {
+        return unfinished.getAsLong();
+    }
+
+    private static Item nextMissing(Items backup, RestoredEntries restored) throws IOException {
         Item item = backup.next();
-        for (long skipped = 1; item != null && restored.contains(item); skipped++) {
-            if (skipped % SKIPS_PER_STEP == 0) {
-                pace.advanced(0);
-            }
+        while (item != null && restored.contains(item)) {
             item = backup.next();
         }
         return item;

@@ -2,6 +2,7 @@ package io.kvorum.client.failover;
 
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.KeyRanges;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,6 +45,15 @@ public final class KeyRouting {
                 .map(endpoint -> new Target(endpoint, KeyHash.hash(endpoint.toString()), fallbacks.contains(endpoint)))
                 .toList();
         this.held = Map.copyOf(held);
+    }
+
+    /** Whether each key has a replica among the endpoints, so that no call needs an extra hop. */
+    public boolean reachesAllKeys() {
+        List<KeyRanges> ranges = targets.stream()
+                .map(target -> held.get(target.endpoint()))
+                .map(known -> known == null ? KeyRanges.ALL : known.all())
+                .toList();
+        return KeyRanges.inAtLeast(1, ranges).equals(KeyRanges.ALL);
     }
 
     /** Returns all endpoints, with the key's replicas first. */

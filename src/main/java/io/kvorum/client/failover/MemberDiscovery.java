@@ -2,6 +2,7 @@ package io.kvorum.client.failover;
 
 import io.kvorum.client.connection.Endpoint;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +42,7 @@ public final class MemberDiscovery {
     private final Host host;
     private final LongSupplier nanoTime;
     private final AtomicLong refreshNanos;
+    private final Promise<Void> firstRefresh = Promise.promise();
 
     /** The last ranges of each endpoint that is in use. Guarded by this, like the next field. */
     private final Map<Endpoint, NodeRanges> held = new HashMap<>();
@@ -76,6 +78,12 @@ public final class MemberDiscovery {
         return routing;
     }
 
+    /** Like {@link #routing}, but completes only once every node, listed members included, has responded or failed to. */
+    public Future<KeyRouting> learnedRouting() {
+        refreshIfDue();
+        return firstRefresh.future().map(ended -> routing);
+    }
+
     /** The id of the configured endpoints' cluster; empty until one of them has told it. */
     public String clusterId() {
         return clusterId;
@@ -86,7 +94,7 @@ public final class MemberDiscovery {
         long due = refreshNanos.get();
         long now = nanoTime.getAsLong();
         if (now - due >= 0 && refreshNanos.compareAndSet(due, now + REFRESH_NANOS)) {
-            known().forEach(this::ask);
+            askAll(known()).onComplete(ended -> firstRefresh.tryComplete());
         }
     }
 
@@ -96,12 +104,15 @@ public final class MemberDiscovery {
         return known;
     }
 
+    private Future<Void> askAll(List<Endpoint> nodes) {
+        return Future.join(nodes.stream().map(this::ask).toList()).mapEmpty();
+    }
+
     /** Asks a node, and then the members that it newly lists. */
-    private void ask(Endpoint endpoint) {
-        host.ask(endpoint).onComplete(response -> {
-            List<Endpoint> added = response.succeeded() ? responded(endpoint, response.result()) : failed(endpoint);
-            added.forEach(this::ask);
-        });
+    private Future<Void> ask(Endpoint endpoint) {
+        return host.ask(endpoint)
+                .transform(response ->
+                        askAll(response.succeeded() ? responded(endpoint, response.result()) : failed(endpoint)));
     }
 
     /** Records a response, and returns the members that it adds to the list. */

@@ -3,8 +3,10 @@ package io.kvorum.client.transport;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.failover.Endpoints;
+import io.kvorum.client.failover.KeyRouting;
 import io.kvorum.client.failover.MemberDiscovery;
 import io.kvorum.client.protocol.KvRequest;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -75,6 +77,11 @@ public final class EndpointChoice {
     /** The first of {@link #replicasFirst} while all endpoints are healthy. */
     public Endpoint preferredFor(String key) {
         return discovery.routing().firstPreferredBy(key);
+    }
+
+    /** Completes once {@link #preferredFor} rests on the responses of all nodes. */
+    public Future<KeyRouting> learnedRouting() {
+        return discovery.learnedRouting();
     }
 
     /** For a read or write of one key. */

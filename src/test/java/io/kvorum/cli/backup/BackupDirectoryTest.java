@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.cli.transfer.BackupDigest;
 import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -47,7 +48,11 @@ class BackupDirectoryTest {
 
     private static NewBackup backup(Origin origin, String prefix, NewBackup.Content content) {
         return new NewBackup(
-                new BackupHeader(BackupDigest.Kind.XXH3, "now", prefix, origin, null), false, true, content);
+                new BackupHeader(BackupDigest.Kind.XXH3, "now", prefix, origin, null),
+                false,
+                true,
+                Pace.UNLIMITED,
+                content);
     }
 
     private BackupDirectory on(int day) {
@@ -57,6 +62,18 @@ class BackupDirectoryTest {
 
     private Path add(int day, NewBackup content) throws IOException {
         return on(day).add(content, 2, warnings::add).file();
+    }
+
+    @Test
+    void verification_reports_progress_and_takes_nothing_of_the_rate_limit() throws IOException {
+        List<Long> steps = new ArrayList<>();
+        add(1, new NewBackup(WHOLE.header(), false, true, steps::add, (writer, predecessor, formerKeys) -> {
+            for (int i = 0; i < 3; i++) {
+                writer.entry("{\"key\":\"" + i + "\",\"value\":\"" + "x".repeat(300_000) + "\"}");
+            }
+            writer.end();
+        }));
+        assertThat(steps).containsExactly(0L, 0L, 0L);
     }
 
     private List<Path> candidates() throws IOException {
@@ -124,7 +141,7 @@ class BackupDirectoryTest {
             Files.copy(first, out);
         }
         Files.delete(first);
-        NewBackup compressed = new NewBackup(WHOLE.header(), true, true, WHOLE.content());
+        NewBackup compressed = new NewBackup(WHOLE.header(), true, true, Pace.UNLIMITED, WHOLE.content());
         add(2, compressed);
         Path plain = add(3, WHOLE);
         Path newest = add(4, compressed);

@@ -8,6 +8,7 @@ import io.kvorum.cli.transfer.BackupRun;
 import io.kvorum.cli.transfer.Cluster;
 import io.kvorum.cli.transfer.Item;
 import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Pace;
 import io.kvorum.cli.transfer.Report;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -82,6 +83,7 @@ public final class BackupJob {
                 new BackupHeader(digest, now.toString(), prefix, run.origin(), readQuorum),
                 compress,
                 run.hasVersions(),
+                Pace.UNLIMITED,
                 (writer, predecessor, formerKeys) -> run.writeTo(writer, predecessor, bytes -> {}));
     }
 

@@ -2,7 +2,6 @@ package io.kvorum.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.kvorum.cli.CliTest;
 import io.kvorum.cli.command.ClusterCalls;
@@ -26,6 +25,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class RestoreNodesTest extends CliTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final List<String> FOUR = List.of("node1", "node2", "node3", "node4");
 
     @TempDir
     private Path directory;
@@ -188,24 +189,47 @@ class RestoreNodesTest extends CliTest {
         assertThat(kvorum("restore", backup, "--resume", "--overwrite").out())
                 .isEqualTo("restored 3 keys, the entire backup\n");
         assertThat(held()).isEqualTo(entries(3));
+
+        // As the manual warns, a deleted key looks like one that was not restored yet.
+        kvorum("delete", "k00000").succeeded();
+        assertThat(kvorum("restore", backup, "--resume", "--missing-only").out())
+                .startsWith("restored 1 key,");
     }
 
     @Test
-    void every_member_gets_batches_and_only_of_its_own_keys() {
+    void batches_go_only_to_the_named_servers_unless_discovery_is_asked_for() throws IOException {
         nodes.start(4);
-        List<String> ids = List.of("node1", "node2", "node3", "node4");
-        try (Session session = new Session()) {
-            ClusterCalls cluster = calls(session);
-            // The first batches leave before the members are known.
-            await().atMost(PATIENCE).pollInSameThread().untilAsserted(() -> {
-                double forwards = sum(ids, "kvorum_forwards_total");
-                assertThat(cluster.batch(entries(100)).get()).allMatch(result -> result.startsWith("{\"status\":200,"));
-                assertThat(sum(ids, "kvorum_forwards_total")).isEqualTo(forwards);
-                assertThat(ids).allSatisfy(id -> assertThat(
-                                sum(List.of(id), "kvorum_http_requests_seconds_count{method=\"POST\",route=\"/kv\""))
-                        .isPositive());
-            });
-        }
+        save(entries(100));
+
+        Outcome alone = kvorum("restore", backup);
+        assertThat(alone.exit()).isZero();
+        assertThat(alone.err()).hasLineCount(1).contains("hint:", "--discover");
+        assertThat(takersOfBatches()).containsExactly("node1");
+
+        // From the first batch on, each key goes to one of its replicas.
+        double forwards = sum(FOUR, "kvorum_forwards_total");
+        kvorum("restore", backup, "--overwrite", "--server", nodes.address("node1") + "," + nodes.address("node2"))
+                .succeeded();
+        assertThat(takersOfBatches()).containsExactly("node1", "node2");
+        kvorum("restore", backup, "--overwrite", "--discover").succeeded();
+        assertThat(takersOfBatches()).isEqualTo(FOUR);
+        assertThat(sum(FOUR, "kvorum_forwards_total")).isEqualTo(forwards).isPositive();
+    }
+
+    private List<String> takersOfBatches() {
+        return FOUR.stream()
+                .filter(id -> sum(List.of(id), "kvorum_http_requests_seconds_count{method=\"POST\",route=\"/kv\"") > 0)
+                .toList();
+    }
+
+    @Test
+    void a_restore_is_a_task_while_it_verifies_its_file() throws IOException {
+        save(entries(3));
+        Files.writeString(Path.of(backup), "extra\n", StandardOpenOption.APPEND);
+
+        assertThat(run("restore", backup).failed(1, "error").err()).contains("extra data");
+
+        assertThat(node.requests()).isNotEmpty().allMatch(request -> request.contains("/cluster/tasks"));
     }
 
     private double sum(List<String> ids, String series) {

@@ -27,5 +27,9 @@ class LaneTest {
                 .toList();
         assertThat(Lane.split(requests, key -> "proxy")).hasSize(3);
         assertThat(Lane.split(requests.subList(0, 10), key -> "proxy")).hasSize(1);
+        List<String> large = IntStream.range(0, 10)
+                .mapToObj(i -> "{\"key\":\"" + i + "\",\"value\":" + "1".repeat(100_000) + "}")
+                .toList();
+        assertThat(Lane.split(large, key -> "proxy")).hasSize(3);
     }
 }

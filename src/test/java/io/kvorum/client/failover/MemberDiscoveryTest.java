@@ -78,6 +78,20 @@ class MemberDiscoveryTest implements MemberDiscovery.Host {
     }
 
     @Test
+    void the_routing_is_learned_once_the_last_listed_member_has_responded_or_failed() {
+        cluster(ID, "abc");
+        Promise<Optional<NodeRanges>> slow = Promise.promise();
+        responses.put("c", slow.future());
+        start("a:1");
+        Future<KeyRouting> learned = discovery.learnedRouting();
+        assertThat(learned.isComplete()).isFalse();
+
+        slow.fail("Timed out");
+
+        assertThat(learned.result().preferredBy("key")).hasSize(2);
+    }
+
+    @Test
     void members_that_refuse_hang_or_belong_to_another_cluster_are_not_used() {
         cluster(ID, "abcdef");
         responses.remove("b");

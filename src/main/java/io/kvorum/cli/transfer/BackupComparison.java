@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Merges the keys of a cluster with those of a backup, both in key order, to find what is already restored. */
-final class Comparison implements Sink {
+final class BackupComparison implements Sink {
     private static final int ENTRIES_PER_STEP = 1_000;
 
     private final Items backup;
@@ -22,7 +22,7 @@ final class Comparison implements Sink {
     private long unreportedBytes;
 
     /** @param otherData hears of each key that has a value which the backup lacks */
-    Comparison(Items backup, Pace pace, Consumer<String> otherData) {
+    BackupComparison(Items backup, Pace pace, Consumer<String> otherData) {
         this.backup = backup;
         this.pace = pace;
         this.otherData = otherData;
@@ -61,7 +61,6 @@ final class Comparison implements Sink {
                 return null;
             }
             current = item instanceof Item.Entry entry ? entry : null;
-            step();
         }
         return current.key().equals(key) ? current : null;
     }

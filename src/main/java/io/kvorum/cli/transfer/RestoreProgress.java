@@ -1,0 +1,44 @@
+package io.kvorum.cli.transfer;
+
+import java.io.IOException;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+
+/**
+ * The progress of a restore, which passes over its file up to three times: to verify it, to compare it with the cluster,
+ * and to write it. The share is that of the current pass.
+ */
+public final class RestoreProgress {
+    private final Pace pace;
+    private DoubleSupplier share = () -> Double.NaN;
+    /** NaN for a pipe, which is not verified beforehand. */
+    private double keys = Double.NaN;
+
+    /** @param task makes the pace that reports the given share */
+    public RestoreProgress(Function<DoubleSupplier, Pace> task) {
+        this.pace = task.apply(this::share);
+    }
+
+    /**
+     * Reads the whole backup, and so learns how many keys the later passes have before them.
+     *
+     * @param read the share of the file that has been read
+     */
+    public void verify(BackupReader backup, DoubleSupplier read) throws IOException {
+        share = read;
+        keys = backup.reportingTo(pace).verify();
+    }
+
+    /** Begins a pass in which this run compares or writes the backup, and returns the pace for it. */
+    public Pace follow(BackupReader backup, RestoreRun run) {
+        BackupReader reader = backup.reportingTo(pace);
+        // The keys in doubt are written before any is read.
+        share = () -> Math.max(0, reader.keys() - run.unfinished()) / keys;
+        return pace;
+    }
+
+    /** From 0 to 1; NaN if unknown. */
+    public double share() {
+        return share.getAsDouble();
+    }
+}
