@@ -34,6 +34,7 @@ public final class SimTable implements Table {
     private boolean isBehind;
     private boolean isLagging;
     private long rowsRead;
+    private long bytesRead;
     private int compactions;
     private boolean expectsCompaction;
     /** A few records, so that a few keys are enough for hits and misses. */
@@ -114,6 +115,10 @@ public final class SimTable implements Table {
         return rowsRead;
     }
 
+    public long bytesRead() {
+        return bytesRead;
+    }
+
     @Override
     public byte[] get(byte[] key) throws IOException {
         if (strikes.test(Fault.FAILED_READ)) {
@@ -127,7 +132,9 @@ public final class SimTable implements Table {
             throw new DamagedTableException("a block is damaged", null);
         }
         rowsRead++;
-        return rows.get(key);
+        byte[] value = rows.get(key);
+        bytesRead += value == null ? 0 : value.length;
+        return value;
     }
 
     @Override

@@ -2,22 +2,26 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.port.Table;
+import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Ascending keys whose record lines one scan reads. Transfers, restores and deletes of a prefix come in key order, and
- * a scan learns with one seek that a whole page of keys is new, where lookups would probe every file's filter for each
- * key. Read once, on any thread.
+ * Ascending keys whose record lines one scan reads. Lists, transfers, restores and deletes of a prefix come in key order,
+ * and a scan serves a whole page of keys with one seek, where lookups would probe every file's filter for each key. The
+ * scan gives up once the rows between the keys have cost more than lookups would. Read once, on any thread.
  */
 final class KeyRun implements Table.RowVisitor {
     /** A seek reads a block of each file in level 0, so fewer keys are cheaper to look up. */
     static final int MIN_KEYS = 32;
 
     /** Passing this many rows costs about as much as a lookup. */
-    private static final int ROWS_PER_KEY = 4;
+    private static final int ROWS_PER_KEY = 8;
+
+    /** A scan copies the rows that it only passes too, so each counts as one more row for every so many bytes. */
+    private static final int BYTES_PER_ROW = 2 << 10;
 
     private static final int FIRST_ROWS = 16;
 
@@ -51,8 +55,8 @@ final class KeyRun implements Table.RowVisitor {
     }
 
     /**
-     * Returns the lines of the leading keys, with null for a key without a record. It leaves out the other keys if too
-     * many rows lie between them.
+     * Returns the lines of the leading keys, with null for a key without a record. It leaves out the other keys if the
+     * scan gives up.
      */
     List<byte[]> read(Table table) throws IOException {
         wanted = Rows.record(keys.get(0));
@@ -64,6 +68,27 @@ final class KeyRun implements Table.RowVisitor {
         return lines;
     }
 
+    /**
+     * Returns the records of the leading keys that fit in {@code maxBytes}, and the first record regardless. It looks up
+     * the other keys if the scan gives up.
+     */
+    List<Record> records(Table table) throws IOException {
+        if (!keys.isEmpty()) {
+            read(table);
+        }
+        while (lines.size() < keys.size() && bytes <= maxBytes) {
+            take(table.get(wanted));
+        }
+        List<Record> records = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            boolean fits = bytes <= maxBytes || i < lines.size() - 1;
+            if (lines.get(i) != null && (fits || records.isEmpty())) {
+                records.add(Rows.decode(keys.get(i), lines.get(i)));
+            }
+        }
+        return records;
+    }
+
     @Override
     public boolean visit(byte[] row, byte[] line) {
         while (Arrays.compareUnsigned(wanted, row) < 0) {
@@ -71,6 +96,8 @@ final class KeyRun implements Table.RowVisitor {
         }
         if (Arrays.equals(wanted, row)) {
             take(line);
+        } else {
+            rowsLeft -= line.length / BYTES_PER_ROW;
         }
         return --rowsLeft > 0 && bytes <= maxBytes;
     }

@@ -175,7 +175,7 @@ final class TablePrefetcher implements Prefetcher {
 
     @Override
     public void adjacent(List<String> keys, long maxBytes, Consumer<Optional<List<Record>>> then) {
-        handOver(() -> new AdjacentRecords(keys, maxBytes).read(table), then);
+        handOver(() -> new KeyRun(keys, maxBytes).records(table), then);
     }
 
     /** After a failure the store repeats the reads, and so deals with a damaged table as it always does. */

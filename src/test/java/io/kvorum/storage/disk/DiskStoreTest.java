@@ -30,6 +30,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,8 +56,8 @@ class DiskStoreTest {
     }
 
     private List<String> adjacent(long maxBytes, String... keys) throws IOException {
-        return new AdjacentRecords(List.of(keys), maxBytes)
-                .read(table).stream().map(Record::key).toList();
+        return new KeyRun(List.of(keys), maxBytes)
+                .records(table).stream().map(Record::key).toList();
     }
 
     @Test
@@ -68,6 +69,36 @@ class DiskStoreTest {
         long before = table.rowsRead();
         assertThat(adjacent(Long.MAX_VALUE, "k0", "k5", "k5x", "k999")).containsExactly("k0", "k5", "k999");
         assertThat(table.rowsRead() - before).isLessThan(100);
+    }
+
+    @Test
+    void adjacent_records_end_before_the_one_that_exceeds_their_limit() throws IOException {
+        store.putAll(records(1_000, "a", "v"));
+        long two = store.find("k0").length() + store.find("k1").length();
+
+        assertThat(adjacent(two)).isEmpty();
+        assertThat(adjacent(two, "k0", "k1", "k10", "k100")).containsExactly("k0", "k1");
+        assertThat(adjacent(two, "k0", "k1", "k5", "k9")).containsExactly("k0", "k1");
+        assertThat(adjacent(two - 1, "j", "k0", "k1")).containsExactly("k0");
+    }
+
+    @Test
+    void small_records_are_read_without_the_large_ones_between_them() throws IOException {
+        String large = "v".repeat(100_000);
+        List<String> keys = IntStream.range(100, 100 + KeyRun.MIN_KEYS)
+                .mapToObj(i -> "k" + i)
+                .toList();
+        store.putAll(keys.stream()
+                .flatMap(key -> Stream.of(Versions.first(key, "a", 5, "v"), Versions.first(key + "/", "a", 5, large)))
+                .toList());
+
+        long before = table.bytesRead();
+        assertThat(adjacent(Long.MAX_VALUE, keys.toArray(String[]::new))).isEqualTo(keys);
+        assertThat(table.bytesRead() - before).as("a list").isLessThan(2L * large.length());
+
+        before = table.bytesRead();
+        new KeyRun(keys, Long.MAX_VALUE).read(table);
+        assertThat(table.bytesRead() - before).as("a prefetch").isLessThan(2L * large.length());
     }
 
     private long rowsReadBy(Runnable reads) {
