@@ -427,7 +427,10 @@ final class RocksTable implements Table {
         }
     }
 
-    /** An instance that has stopped never catches up. It must be offered a batch, whose failure leads to {@link #reopen}. */
+    /**
+     * An instance that has stopped does not catch up. It must be offered a batch, whose failure reports a full disk or leads to
+     * {@link #reopen}.
+     */
     private boolean hasStopped() {
         try {
             if (property("background-errors") > 0) {
@@ -435,7 +438,7 @@ final class RocksTable implements Table {
             }
             return false;
         } catch (IOException e) {
-            return !(e instanceof DiskFullException);
+            return true;
         }
     }
 

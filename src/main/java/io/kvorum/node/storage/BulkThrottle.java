@@ -2,9 +2,11 @@ package io.kvorum.node.storage;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -17,16 +19,18 @@ import java.util.function.Supplier;
  */
 final class BulkThrottle {
     static final long PAUSE_MILLIS = 50;
-    /** Half of the time for which a caller waits for the storage. */
+    /** Half of the time for which a caller waits for the storage. It includes the time that the step takes. */
     static final long MAX_DELAY_MILLIS = 5_000;
 
     private final BooleanSupplier isLagging;
+    private final Clock clock;
     private final Scheduler scheduler;
     /** Whether the table still lagged at the end of the last delay. */
     private boolean isStalled;
 
-    BulkThrottle(BooleanSupplier isLagging, Scheduler scheduler) {
+    BulkThrottle(BooleanSupplier isLagging, Clock clock, Scheduler scheduler) {
         this.isLagging = isLagging;
+        this.clock = clock;
         this.scheduler = scheduler;
     }
 
@@ -41,13 +45,14 @@ final class BulkThrottle {
             throw new KvorumException(
                     FailureCode.OVERLOADED, "Background work is paused until the disk has caught up with compaction");
         }
-        return step.get().compose(result -> Future.future(ready -> delay(0, result, ready)));
+        long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_DELAY_MILLIS);
+        return step.get().compose(result -> Future.future(ready -> delay(deadlineNanos, result, ready)));
     }
 
-    private <T> void delay(long delayedMillis, T result, Promise<T> ready) {
+    private <T> void delay(long deadlineNanos, T result, Promise<T> ready) {
         boolean lags = isLagging.getAsBoolean();
-        if (lags && delayedMillis < MAX_DELAY_MILLIS) {
-            scheduler.after(PAUSE_MILLIS, () -> delay(delayedMillis + PAUSE_MILLIS, result, ready));
+        if (lags && deadlineNanos - clock.nanoTime() > 0) {
+            scheduler.after(PAUSE_MILLIS, () -> delay(deadlineNanos, result, ready));
         } else {
             isStalled = lags;
             ready.complete(result);

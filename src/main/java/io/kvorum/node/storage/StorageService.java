@@ -85,7 +85,7 @@ public final class StorageService {
         this.reservedRecords = new ReservedRecords(engine, old, retention, clock);
         this.votes = new StoredVotes(engine, clock);
         this.journal = new MemberJournal(engine, ports);
-        this.bulk = new BulkThrottle(engine.capacity()::isLagging, ports.scheduler());
+        this.bulk = new BulkThrottle(engine.capacity()::isLagging, clock, ports.scheduler());
         this.handlers = handlers();
     }
 

@@ -62,9 +62,17 @@ public final class Capacity {
         return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory());
     }
 
-    /** Whether the table's compaction lags; never if the records are in memory. */
+    /**
+     * Whether bulk changes should wait for the table's compaction; never if the records are in memory. On a full disk
+     * they would wait forever, so there they go ahead: new values fail with DISK_FULL, and removals free space.
+     */
     public boolean isLagging() {
-        return guards.table() != null && guards.table().isLagging();
+        if (guards.table() == null || !guards.table().isLagging()) {
+            return false;
+        }
+        // The free space is otherwise sampled only after writes, which may all be waiting.
+        guards.space().resampleLater();
+        return !guards.space().lacksRoomFor(wal.pendingBytes());
     }
 
     /**

@@ -87,7 +87,8 @@ public final class SpaceGuard {
         return !pausing && usableBytes - pendingBytes >= keptBytes && usableBytes > 0;
     }
 
-    private void resampleLater() {
+    /** Samples the free space within a second. */
+    public void resampleLater() {
         if (!sampling && !stopped) {
             sampling = true;
             scheduler.after(

@@ -91,9 +91,9 @@ public final class TableGuard {
         }
     }
 
-    /** Whether writes that can wait should, so that {@link #requireRoom} need not refuse the others. */
+    /** Whether writes that can wait should, so that {@link #requireRoom} need not begin to refuse the others. */
     public boolean isLagging() {
-        return store.table().isLagging();
+        return !store.isFull() && store.table().isLagging();
     }
 
     private long roomBytes() {

@@ -10,6 +10,7 @@ import io.kvorum.replication.Retention;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.testing.FaultyDisk;
+import io.kvorum.testing.SimTable;
 import io.kvorum.testing.Versions;
 import io.vertx.core.Future;
 import java.util.List;
@@ -19,10 +20,12 @@ import org.junit.jupiter.api.Test;
 class BulkThrottleTest {
     private final StorageRig rig = StorageRig.start(new FaultyDisk());
     private StorageService service;
+    private boolean isTableFull;
 
     @BeforeEach
     void open() {
         rig.close();
+        rig.tables.withFaults(fault -> fault == SimTable.Fault.FULL && isTableFull);
         Future<StorageService> opened =
                 StorageService.open(rig.ports, StorageRig.settings().with(EngineType.DISK), Retention.FOR_EVER, rig);
         rig.settle();
@@ -30,8 +33,9 @@ class BulkThrottleTest {
         rig.tables.latest().setLagging(true);
     }
 
-    private Future<?> receive(String key) {
-        Future<?> received = service.handle(new StorageMessages.Receive(List.of(Versions.first(key, "a", 1, "v"))));
+    private Future<StorageMessages.MergeResults> receive(String key) {
+        Future<StorageMessages.MergeResults> received =
+                service.handle(new StorageMessages.Receive(List.of(Versions.first(key, "a", 1, "v"))));
         rig.settle();
         return received;
     }
@@ -72,5 +76,47 @@ class BulkThrottleTest {
 
         rig.tables.latest().setLagging(false);
         assertThat(receive("b").succeeded()).isTrue();
+    }
+
+    @Test
+    void the_delay_includes_a_slow_step_and_late_timers() {
+        Future<?> page = service.handle(new StorageMessages.Receive(List.of(Versions.first("a", "a", 1, "v"))));
+        rig.clock.advanceMillis(BulkThrottle.MAX_DELAY_MILLIS / 2);
+        rig.settle();
+        assertThat(page.isComplete()).isFalse();
+
+        rig.clock.advanceMillis(BulkThrottle.MAX_DELAY_MILLIS / 2);
+        rig.settle();
+
+        assertThat(page.succeeded()).isTrue();
+    }
+
+    private void assertPageFindsTheDiskFull() {
+        assertThat(receive("b").result().failures())
+                .extracting(KvorumException::code)
+                .containsExactly(FailureCode.DISK_FULL);
+    }
+
+    @Test
+    void a_disk_that_fills_up_during_a_long_lag_is_reported_although_nothing_is_written() {
+        receive("a");
+        pass(BulkThrottle.MAX_DELAY_MILLIS);
+
+        rig.disk.limitTo(0);
+        pass(1_000);
+
+        assertPageFindsTheDiskFull();
+    }
+
+    @Test
+    void a_table_that_finds_no_room_during_a_long_lag_is_reported_although_the_disk_seems_to_have_some() {
+        receive("a");
+        pass(BulkThrottle.MAX_DELAY_MILLIS);
+
+        isTableFull = true;
+        service.handle(new StorageMessages.Merge(List.of(Versions.first("c", "a", 1, "v"))));
+        rig.settle();
+
+        assertPageFindsTheDiskFull();
     }
 }
