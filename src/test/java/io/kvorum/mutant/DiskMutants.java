@@ -8,6 +8,7 @@ final class DiskMutants {
     private static final String CAPACITY = "storage/engine/Capacity.java";
     private static final String STORE = "storage/disk/DiskStore.java";
     private static final String TEST = "storage.engine.DiskEngineTest#";
+    private static final String NO_LAG = "the tables of random clusters never lag";
     private static final String INDEX_SCANS = "runtime.RocksTableTest#scans_of_index_rows_read_no_large_record";
 
     static final List<Mutant> ALL = List.of(
@@ -50,9 +51,15 @@ final class DiskMutants {
                             "node/storage/StorageService.java",
                             "BulkThrottle(engine.capacity()::isLagging",
                             "BulkThrottle(() -> false")
+                    .caughtByTest("sim.repair.CompactionLagSchedulesTest", NO_LAG),
+            Mutant.of("table-lags-on-a-full-disk", "A move waits for compaction although the disk is full.")
+                    .in(CAPACITY, "return !guards.space().lacksRoomFor(wal.pendingBytes());", "return true;")
+                    .caughtByTest("node.storage.BulkThrottleTest", NO_LAG),
+            Mutant.of("table-scan-passes-large-rows", "A scan for small records reads all large ones between them.")
+                    .in("storage/disk/KeyRun.java", "rowsLeft -= line.length / BYTES_PER_ROW;", "")
                     .caughtByTest(
-                            "node.storage.BulkThrottleTest#a_long_lag_refuses_pages_but_not_the_writes_of_clients",
-                            "a simulated table never stalls"),
+                            "storage.disk.DiskStoreTest#small_records_are_read_without_the_large_ones_between_them",
+                            "simulated batches are too small for a scan"),
             Mutant.of("table-behind-takes-writes", "Writes are appended although compaction is behind.")
                     .in("storage/space/TableGuard.java", "if (store.table().isBehind())", "if (false)")
                     .caughtByTest(

@@ -293,6 +293,11 @@ public final class SimProcess {
         return tables.latest() == null ? 0 : tables.latest().rowsRead();
     }
 
+    /** Makes the compaction of the disk engine's table lag, or catch up. */
+    public void setLagging(boolean lagging) {
+        tables.latest().setLagging(lagging);
+    }
+
     public StorageService storage() {
         return storage;
     }
