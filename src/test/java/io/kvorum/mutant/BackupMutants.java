@@ -32,36 +32,33 @@ final class BackupMutants {
             Mutant.of(
                             "backup-trusts-damaged-predecessor",
                             "Lines of a predecessor stay although its digest does not match.")
-                    .in("cli/transfer/Predecessor.java", "if (!isUnfinished) {", "if (false) {")
+                    .in("cli/transfer/Predecessor.java", "if (files.element().equals(complete)) {", "if (false) {")
                     .caughtByTest(PREDECESSOR, FILES),
-            Mutant.of("backup-of-another-cluster-used", "Another cluster's files are reused and continued.")
+            Mutant.of("backup-of-another-cluster-used", "Another cluster's files are reused.")
                     .in(HEADER, "origin.equals(other.origin)", "true")
                     .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of("backup-of-another-prefix-continued", "The unfinished backup of another prefix is continued.")
+            Mutant.of("backup-of-another-prefix-used", "The files of another prefix are reused.")
                     .in(HEADER, "prefix.equals(other.prefix)", "true")
                     .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of("backup-continued-from-the-start", "A continued backup lists its first keys again.")
+            Mutant.of(
+                            "backup-trusts-unfinished-values",
+                            "A resumed backup takes over an earlier run's values without asking the cluster.")
                     .in(
                             "cli/transfer/BackupRun.java",
-                            "backup.resumesAfter(), FIRST_PAGE_KEYS",
-                            "null, FIRST_PAGE_KEYS")
+                            "new Asked(predecessor, null, FIRST_PAGE_KEYS);",
+                            "new Asked(predecessor, null, FIRST_PAGE_KEYS);"
+                                    + " for (byte[] line : asked.window.lines()) { backup.entry(line);"
+                                    + " asked = new Asked(Predecessor.none(), BackupForm.key(line), FIRST_PAGE_KEYS); }")
                     .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of("backup-continued-unchecked", "An unfinished backup is continued without checking its lines.")
-                    .in("cli/transfer/BackupReader.java", "reader.check(line);", "")
+            Mutant.of("backup-forgets-longer-attempt", "A short attempt replaces an earlier one that got further.")
+                    .in(SCHEDULED, "part.bytes() <= longest", "longest > 0")
                     .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of("backup-continued-after-days", "An unfinished backup is continued however old it is.")
-                    .in(SCHEDULED, "        if (isOld(part)) {", "        if (false) {")
+            Mutant.of("backup-moves-running-part", "A second backup to a file takes the part of one that is running.")
+                    .in("cli/backup/NamedBackup.java", "FileReplacement.requireIdle(part);", "")
                     .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of(
-                            "backup-continued-with-weaker-reads",
-                            "What was read from one replica becomes part of a quorum backup.")
-                    .in(SCHEDULED, "Objects.equals(part.header().readQuorum(), header.readQuorum())", "true")
-                    .caughtByTest(INTERRUPTED, FILES),
-            Mutant.of(
-                            "backup-continued-behind-a-newer-one",
-                            "An unfinished backup is continued although a later one is complete.")
-                    .in(SCHEDULED, "!former.began()", "false && !former.began()")
-                    .caughtByTest(INTERRUPTED, FILES),
+            Mutant.of("backup-commits-foreign-part", "Another command's unfinished file replaces a good backup.")
+                    .in("cli/command/FileReplacement.java", "Files.size(next) != channel.size()", "false")
+                    .caughtByTest("cli.command.FileReplacementTest", FILES),
             Mutant.of("backup-spans-two-clusters", "A backup ends well although its cluster came back empty.")
                     .in("cli/transfer/BackupRun.java", "!origin.equals(now)", "false")
                     .caughtByTest(INTERRUPTED, FILES));

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -112,6 +113,8 @@ public final class BackupCommand extends ClientCommand {
     private Backup added;
 
     private Future<Long> expectedKeys = Future.failedFuture("not estimated yet");
+
+    private LongSupplier keysSoFar = () -> 0;
 
     public BackupCommand(Console console) {
         super(console);
@@ -244,24 +247,30 @@ public final class BackupCommand extends ClientCommand {
             BackupRun run = new BackupRun(cluster, cluster, prefix, progress);
             BackupDigest.Kind digest =
                     directory != null && run.hasVersions() ? BackupDigest.Kind.XXH3 : BackupDigest.Kind.SHA_256;
-            BackupHeader header = new BackupHeader(digest, now, prefix, run.origin(), r.text());
+            BackupHeader header = new BackupHeader(digest, now, prefix, run.origin());
             // The task ends with the session, so it also covers the verification.
             Task task = cluster.begin(TaskKind.BACKUP);
+            Pace pace = cluster.pace(task, () -> share(keysSoFar.getAsLong()));
             NewBackup.Content content = (writer, predecessor, formerKeys) -> {
-                expectedKeys = formerKeys.isPresent()
-                        ? Future.succeededFuture(formerKeys.getAsLong())
-                        : cluster.estimateKeys(prefix);
-                run.writeTo(writer, predecessor, cluster.pace(task, () -> share(writer.keys())));
+                expect(cluster, formerKeys);
+                keysSoFar = writer::keys;
+                run.writeTo(writer, predecessor, pace);
                 written = writer.keys();
                 incomplete = writer.isIncomplete();
                 progress.done();
             };
-            Pace reading = cluster.pace(task, () -> share(written));
-            destination.take(new NewBackup(header, compress, run.hasVersions(), reading, content));
+            destination.take(new NewBackup(header, compress, run.hasVersions(), pace, content));
             if (written == 0 && !prefix.isEmpty()) {
                 progress.warn("there are no keys" + Writing.under(prefix));
             }
         }
+    }
+
+    /** A count lists all keys without regard to the rate limit, which is only worth it for somebody who watches the bar. */
+    private void expect(ClusterCalls cluster, OptionalLong formerKeys) {
+        expectedKeys = formerKeys.isPresent()
+                ? Future.succeededFuture(formerKeys.getAsLong())
+                : cluster.estimateKeys(prefix, console().watched() && !partial);
     }
 
     /** NaN while the number of keys is unknown. There may be more than expected, so it stays below 1. */

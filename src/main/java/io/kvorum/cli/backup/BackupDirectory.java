@@ -152,12 +152,10 @@ final class BackupDirectory {
             List<Backup> older = list();
             List<Path> parts =
                     files().stream().filter(BackupName::isPart).sorted().toList();
-            Path file = new ScheduledBackup(backup, older, now, tell)
-                    .write(
-                            directory.resolve(
-                                    nextName(older, backup.isCompressed()).toString()),
-                            parts);
-            Backup added = Backup.read(file, BackupName.of(file).orElseThrow().began());
+            BackupName name = nextName(older, backup.isCompressed());
+            Path file = directory.resolve(name.toString());
+            new ScheduledBackup(backup, older, now, tell).write(file, parts);
+            Backup added = Backup.read(file, name.began());
             prune(older, added, keep, warning -> tell.accept("warning: " + warning));
             return added;
         }

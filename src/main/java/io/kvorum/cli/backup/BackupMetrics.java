@@ -18,7 +18,7 @@ final class BackupMetrics {
     static void write(Path file, String directory, String prefix, Instant lastSuccess) throws IOException {
         String labels = label("directory", directory) + (prefix.isEmpty() ? "" : "," + label("prefix", prefix));
         boolean isNew = !Files.exists(file);
-        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
+        try (FileReplacement replacement = FileReplacement.viaPart(file)) {
             replacement.commit("# HELP " + LAST_SUCCESS + " Start time of the newest backup, or 0 if there is none.\n"
                     + "# TYPE " + LAST_SUCCESS + " gauge\n"
                     + LAST_SUCCESS + "{" + labels + "} " + lastSuccess.getEpochSecond() + "\n");

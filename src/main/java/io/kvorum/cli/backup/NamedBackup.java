@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -31,10 +33,10 @@ final class NamedBackup {
     void writeTo(Path file) throws IOException {
         Path part = FileReplacement.partOf(file);
         Path aside = FileReplacement.withSuffix(part, SET_ASIDE);
+        FileReplacement.requireIdle(part);
         setAsideLongest(part, aside);
-        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
-            backup.fill(
-                    replacement, backup.beginIn(replacement.stream()), predecessor(aside, part), OptionalLong.empty());
+        try (FileReplacement replacement = FileReplacement.viaPart(file)) {
+            backup.fill(replacement, predecessor(aside, replacement.owner()), OptionalLong.empty());
             replacement.commit();
         } catch (IOException e) {
             Files.deleteIfExists(aside);
@@ -48,10 +50,9 @@ final class NamedBackup {
         for (Path file : List.of(part, aside)) {
             if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                 Unfinished left = Unfinished.read(file);
-                if (!left.hasSameKeysAs(backup)) {
-                    left.discard(left.difference(backup), tell);
-                } else if (!backup.hasVersions()) {
-                    left.discard("the cluster cannot tell which keys have changed since", tell);
+                Optional<String> obstacle = left.obstacle(backup);
+                if (obstacle.isPresent()) {
+                    left.discard(obstacle.get(), tell);
                 } else {
                     usable.add(left);
                 }
@@ -64,18 +65,17 @@ final class NamedBackup {
         }
     }
 
-    /** @param own a file that this run has created */
-    private Predecessor predecessor(Path aside, Path own) throws IOException {
+    private Predecessor predecessor(Path aside, UserPrincipal user) throws IOException {
         if (!Files.exists(aside)) {
             return Predecessor.none();
         }
         Unfinished left = Unfinished.read(aside);
-        // In a shared directory, anybody could have put forged values there.
-        if (!Files.getOwner(aside).equals(Files.getOwner(own))) {
-            left.discard("it belongs to another user", tell);
+        Optional<String> obstacle = left.obstacle(backup, user);
+        if (obstacle.isPresent()) {
+            left.discard(obstacle.get(), tell);
             return Predecessor.none();
         }
-        tell.accept("resuming an unfinished backup. Its values are read again only if they have changed");
-        return Predecessor.unfinished(aside);
+        tell.accept(Unfinished.RESUMING);
+        return new Predecessor(List.of(aside), null, backup.reading());
     }
 }

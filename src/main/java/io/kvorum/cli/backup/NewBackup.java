@@ -14,13 +14,13 @@ import java.util.OptionalLong;
  * A backup that is about to be written.
  *
  * @param hasVersions whether it can use a predecessor
- * @param reading hears of the progress while its file is read back, to be continued or verified
+ * @param reading hears of the progress while a predecessor is read, or its own file is verified
  */
 record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions, Pace reading, Content content) {
     /** Where the keys come from. */
     interface Content {
         /**
-         * Writes the keys that the backup does not have yet, and its end.
+         * Writes all keys, and the end of the backup.
          *
          * @param formerKeys how many keys the backup before had
          */
@@ -28,23 +28,15 @@ record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions,
     }
 
     BackupWriter beginIn(OutputStream out) {
-        return new BackupWriter(encoded(out), header);
-    }
-
-    BackupWriter continueIn(OutputStream out, BackupWriter.Beginning beginning) {
-        return new BackupWriter(encoded(out), beginning);
-    }
-
-    private OutputStream encoded(OutputStream out) {
-        return isCompressed ? new GzipBlocks(out) : out;
+        return new BackupWriter(isCompressed ? new GzipBlocks(out) : out, header);
     }
 
     /**
-     * Writes the rest of a file, and closes the predecessor. If the cluster fails, the keys so far stay for the next run. After an
+     * Writes a file, and closes the predecessor. If the cluster fails, the keys so far stay for the next run. After an
      * {@link IOException} nothing stays, because the disk may be full, or the file may hold what it should not.
      */
-    void fill(FileReplacement file, BackupWriter backup, Predecessor predecessor, OptionalLong formerKeys)
-            throws IOException {
+    void fill(FileReplacement file, Predecessor predecessor, OptionalLong formerKeys) throws IOException {
+        BackupWriter backup = beginIn(file.stream());
         try (predecessor) {
             content.writeTo(backup, predecessor, formerKeys);
         } catch (RuntimeException e) {

@@ -19,11 +19,6 @@ final class ReadQuorumOption {
                     + " is enough, but the output may be missing recent writes.")
     private String text;
 
-    /** As it was typed; null for the cluster's default. */
-    String text() {
-        return text;
-    }
-
     /**
      * The work, with its pages read under this quorum. Where too few replicas answer, its failure gives advice.
      *

@@ -2,42 +2,33 @@ package io.kvorum.cli.backup;
 
 import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.cli.transfer.BackupDigest;
-import io.kvorum.cli.transfer.BackupHeader;
 import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.BackupWriter;
 import io.kvorum.cli.transfer.Predecessor;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * One run that writes a backup into a {@link BackupDirectory}, and makes use of what earlier runs have left there:
+ * One run that writes a backup into a {@link BackupDirectory}. Its {@link Predecessor} consists of what interrupted runs have left, and of
+ * the newest complete backup of the same keys. It says why if it cannot use one of them.
  *
- * <ol>
- *   <li>It appends to an unfinished backup that was written lately, and in the same way. The file keeps its name and so its start time, and
- *       holds every key that existed from then until the end.
- *   <li>Its {@link Predecessor} is the newest backup of the same keys, or else the longest unfinished one.
- *   <li>It deletes the other unfinished backups, except those that another job may still continue.
- * </ol>
- *
- * <p>Whatever it cannot use, it says so.
+ * <p>It never appends to an unfinished backup, which lacks the writes that were acknowledged after its run.
  */
 final class ScheduledBackup {
-    /** Covers the retries of a scheduler. After a longer pause, the backup that is due would get outdated values. */
+    /** How long the unfinished backup of another job is left alone. Covers the retries of a scheduler. */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+
+    /** Each can be as large as a backup. */
+    private static final int MAX_UNFINISHED = 2;
 
     private final NewBackup backup;
     private final Instant now;
@@ -46,13 +37,8 @@ final class ScheduledBackup {
     /** The newest complete backup of the same keys, or null. */
     private final Backup former;
 
-    /** The predecessor if it is a complete backup, or null. */
-    private Backup complete;
-    /** The predecessor if it is an unfinished backup, or null. */
-    private Unfinished spare;
-
-    /** An unfinished backup that is ready to be appended to. */
-    private record Continued(Unfinished part, BackupWriter.Beginning beginning) {}
+    /** The unfinished backups that this run reads, newest first. Each is longer than the one before. */
+    private final List<Unfinished> unfinished = new ArrayList<>();
 
     /** @param older the directory's backups, oldest first */
     ScheduledBackup(NewBackup backup, List<Backup> older, Instant now, Consumer<String> tell) {
@@ -69,34 +55,36 @@ final class ScheduledBackup {
     }
 
     /**
-     * Writes and verifies the backup, and returns its file.
+     * Writes and verifies the backup.
      *
-     * @param file its name unless it continues another
      * @param parts the directory's unfinished backups, oldest first
      */
-    Path write(Path file, List<Path> parts) throws IOException {
-        complete = predecessorOrNull();
-        Optional<Continued> continued = sortOut(withSameKeys(parts));
-        Path written = file;
+    void write(Path file, List<Path> parts) throws IOException {
         try {
-            if (continued.isPresent()) {
-                written = finish(continued.get());
-            } else {
-                create(file);
-            }
-        } catch (Predecessor.DamagedException e) {
-            warnOfFullBackup(complete.name() + " is damaged (" + e.getMessage() + ")");
-            complete = null;
-            create(file);
+            writeWithPredecessor(file, parts);
         } catch (IOException e) {
-            deleteSpare();
+            deleteUnfinished();
             throw e;
         }
-        deleteSpare();
-        return written;
+        deleteUnfinished();
     }
 
-    private Backup predecessorOrNull() {
+    private void writeWithPredecessor(Path file, List<Path> parts) throws IOException {
+        try (FileReplacement replacement = FileReplacement.viaPart(file)) {
+            UserPrincipal user = replacement.owner();
+            Path complete = completeOrNull(user);
+            sortOut(parts, user);
+            fillAndVerify(replacement, complete);
+        } catch (Predecessor.DamagedException e) {
+            warnOfFullBackup(former.name() + " is damaged (" + e.getMessage() + ")");
+            try (FileReplacement replacement = FileReplacement.viaPart(file)) {
+                fillAndVerify(replacement, null);
+            }
+        }
+    }
+
+    /** The file of {@link #former}, if it can be used. */
+    private Path completeOrNull(UserPrincipal user) throws IOException {
         Backup newest = older.stream()
                 .filter(other -> !other.isReadable() || hasSameKeys(other))
                 .reduce((a, b) -> b)
@@ -114,8 +102,10 @@ final class ScheduledBackup {
             warnOfFullBackup(newest.name() + " cannot be read");
         } else if (newest.header().digest() != BackupDigest.Kind.XXH3) {
             warnOfFullBackup(newest.name() + " is in an older format");
+        } else if (!Files.getOwner(newest.file()).equals(user)) {
+            warnOfFullBackup(newest.name() + " belongs to another user");
         } else {
-            return newest;
+            return newest.file();
         }
         return null;
     }
@@ -124,98 +114,53 @@ final class ScheduledBackup {
         tell.accept("warning: taking a full backup, because " + reason);
     }
 
-    private List<Unfinished> withSameKeys(List<Path> parts) throws IOException {
-        List<Unfinished> own = new ArrayList<>();
-        for (Path file : parts) {
-            Unfinished part = Unfinished.read(file);
-            if (part.hasSameKeysAs(backup)) {
-                own.add(part);
-            } else if (part.header() == null || !part.header().origin().isKnown() || isOld(part)) {
-                part.discard(part.difference(backup), tell);
+    /** Finds the {@link #unfinished} backups, and deletes the others unless another job may still need them. */
+    private void sortOut(List<Path> parts, UserPrincipal user) throws IOException {
+        long longest = 0;
+        for (int i = parts.size() - 1; i >= 0; i--) {
+            Unfinished part = Unfinished.read(parts.get(i));
+            if (isLeftToAnotherJob(part)) {
+                continue;
+            }
+            Optional<String> obstacle = part.obstacle(backup, user);
+            if (obstacle.isPresent()) {
+                part.discard(obstacle.get(), tell);
+            } else if (former != null
+                    && former.began().isAfter(BackupName.ofPart(part.file()).began())) {
+                part.discard("a newer backup is complete", tell);
+            } else if (part.bytes() <= longest) {
+                // A later run has copied all of it.
+                Files.deleteIfExists(part.file());
+            } else {
+                longest = part.bytes();
+                unfinished.add(part);
             }
         }
-        return own;
+        while (unfinished.size() > MAX_UNFINISHED) {
+            unfinished.remove(0).discard("earlier runs got further", tell);
+        }
+        if (!unfinished.isEmpty()) {
+            tell.accept(Unfinished.RESUMING);
+        }
+    }
+
+    private boolean isLeftToAnotherJob(Unfinished part) {
+        return !part.hasSameKeysAs(backup)
+                && part.header() != null
+                && part.header().origin().isKnown()
+                && !isOld(part);
     }
 
     private boolean isOld(Unfinished part) {
         return Duration.between(part.modified(), now).abs().compareTo(LONGEST_PAUSE) > 0;
     }
 
-    /** Finds the unfinished backup to continue and the {@link #spare}, and deletes the others. */
-    private Optional<Continued> sortOut(List<Unfinished> own) throws IOException {
-        if (own.isEmpty()) {
-            return Optional.empty();
-        }
-        Unfinished newest = own.get(own.size() - 1);
-        Optional<String> obstacle = obstacle(newest);
-        Optional<Continued> continued = obstacle.isPresent() ? Optional.empty() : cut(newest);
-        List<Unfinished> others = continued.isPresent() ? own.subList(0, own.size() - 1) : own;
-        if (complete == null && backup.hasVersions()) {
-            spare = others.stream()
-                    .max(Comparator.comparingLong(Unfinished::bytes))
-                    .orElse(null);
-        }
-        for (Unfinished part : others) {
-            String reason = part.equals(newest)
-                    ? obstacle.orElse("it is damaged, or has hardly begun")
-                    : "a later run has replaced it";
-            if (part.equals(spare)) {
-                tell.accept("not continuing " + part.name() + ", because " + reason
-                        + ". Its values are read again only if they have changed");
-            } else {
-                part.discard(reason, tell);
-            }
-        }
-        return continued;
-    }
-
-    /** Why a file of the same keys must not be continued. */
-    private Optional<String> obstacle(Unfinished part) {
-        BackupHeader header = backup.header();
-        if (isOld(part)) {
-            return Optional.of("it was not written to within the last hour");
-        }
-        if (former != null
-                && !former.began().isBefore(BackupName.ofPart(part.file()).began())) {
-            return Optional.of("a newer backup is complete");
-        }
-        boolean isAlike = part.header().digest() == header.digest()
-                && Objects.equals(part.header().readQuorum(), header.readQuorum())
-                && BackupName.ofPart(part.file()).isCompressed() == backup.isCompressed();
-        return isAlike
-                ? Optional.empty()
-                : Optional.of("it was written with another --r or --compress, or in another format");
-    }
-
-    private Optional<Continued> cut(Unfinished part) {
-        try (FileChannel file = FileChannel.open(
-                part.file(), StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(new Continued(part, BackupReader.cutToContinue(file, backup.reading())));
-        } catch (IOException damaged) {
-            return Optional.empty();
-        }
-    }
-
-    private Path finish(Continued continued) throws IOException {
-        Unfinished part = continued.part();
-        Path file = part.file().resolveSibling(BackupName.ofPart(part.file()).toString());
-        tell.accept("continuing the backup that began at " + part.header().created() + ", after its first "
-                + Writing.keys(continued.beginning().keys()));
-        try (FileReplacement replacement = FileReplacement.continued(file)) {
-            fillAndVerify(replacement, backup.continueIn(replacement.stream(), continued.beginning()));
-        }
-        return file;
-    }
-
-    private void create(Path file) throws IOException {
-        try (FileReplacement replacement = FileReplacement.unlocked(file)) {
-            fillAndVerify(replacement, backup.beginIn(replacement.stream()));
-        }
-    }
-
-    private void fillAndVerify(FileReplacement file, BackupWriter writer) throws IOException {
+    private void fillAndVerify(FileReplacement file, Path completeOrNull) throws IOException {
+        List<Path> parts = unfinished.stream().map(Unfinished::file).toList();
         backup.fill(
-                file, writer, predecessor(), former == null ? OptionalLong.empty() : OptionalLong.of(former.keys()));
+                file,
+                new Predecessor(parts, completeOrNull, backup.reading()),
+                former == null ? OptionalLong.empty() : OptionalLong.of(former.keys()));
         try (InputStream written = file.readBack()) {
             long unused =
                     new BackupReader(written).reportingTo(backup.reading()).verify();
@@ -223,16 +168,9 @@ final class ScheduledBackup {
         file.commit();
     }
 
-    private Predecessor predecessor() {
-        if (complete != null) {
-            return Predecessor.complete(complete.file());
-        }
-        return spare == null ? Predecessor.none() : Predecessor.unfinished(spare.file());
-    }
-
-    private void deleteSpare() throws IOException {
-        if (spare != null) {
-            Files.deleteIfExists(spare.file());
+    private void deleteUnfinished() throws IOException {
+        for (Unfinished part : unfinished) {
+            Files.deleteIfExists(part.file());
         }
     }
 }

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +20,8 @@ import java.util.function.Consumer;
  * @param modified when it was last written
  */
 record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) {
+    static final String RESUMING = "resuming an unfinished backup. Its values are read again only if they have changed";
+
     static Unfinished read(Path file) throws IOException {
         BasicFileAttributes attributes =
                 Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -44,8 +48,25 @@ record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) 
         return header != null && header.hasSameKeysAs(backup.header());
     }
 
-    /** Why it is of no use to a backup, if it does not have the same keys. */
-    String difference(NewBackup backup) {
+    /** Why it cannot be the predecessor of a backup that this user writes. */
+    Optional<String> obstacle(NewBackup backup, UserPrincipal user) throws IOException {
+        // In a shared directory, anybody could have put forged values there.
+        return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(user)
+                ? obstacle(backup)
+                : Optional.of("it belongs to another user");
+    }
+
+    /** Why it cannot be the predecessor of a backup, whoever owns it. */
+    Optional<String> obstacle(NewBackup backup) {
+        if (!hasSameKeysAs(backup)) {
+            return Optional.of(difference(backup));
+        }
+        return backup.hasVersions()
+                ? Optional.empty()
+                : Optional.of("the cluster cannot tell which keys have changed since");
+    }
+
+    private String difference(NewBackup backup) {
         if (header == null) {
             return "it cannot be read";
         }

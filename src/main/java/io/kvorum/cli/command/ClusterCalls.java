@@ -152,18 +152,22 @@ public final class ClusterCalls implements Cluster, BackupPages {
         return client.count(prefix);
     }
 
-    /** About how many keys there are. Counting lists them all, so one node's own count is used where it tells and may be read. */
-    public Future<Long> estimateKeys(String prefix) {
-        if (!prefix.isEmpty()) {
-            return count(prefix);
-        }
-        return raw.health()
-                .map(health -> {
-                    long members = health.getLong("members");
-                    long n = health.getJsonObject("quorum").getLong("n");
-                    return health.getLong("keys") * members / Math.min(n, members);
-                })
-                .recover(unknown -> count(prefix));
+    /**
+     * About how many keys there are. Counting lists them all, so one node's own count is used where it tells and may be read.
+     *
+     * @param mayCount whether to count in other cases, or to fail
+     */
+    public Future<Long> estimateKeys(String prefix, boolean mayCount) {
+        Future<Long> estimate = prefix.isEmpty() ? estimateAllKeys() : Future.failedFuture("nodes count no prefixes");
+        return mayCount ? estimate.recover(unknown -> count(prefix)) : estimate;
+    }
+
+    private Future<Long> estimateAllKeys() {
+        return raw.health().map(health -> {
+            long members = health.getLong("members");
+            long n = health.getJsonObject("quorum").getLong("n");
+            return health.getLong("keys") * members / Math.min(n, members);
+        });
     }
 
     public KeyPage firstKey(String prefix) {

@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -33,6 +36,9 @@ public final class FileReplacement implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int MAX_LINKS = 40;
+    /** Lies behind all content, because on Windows and its shares a lock also keeps readers out. */
+    private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
+
     private static final Set<PosixFilePermission> OF_GROUP =
             Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.GROUP_WRITE, PosixFilePermission.GROUP_EXECUTE);
 
@@ -41,6 +47,9 @@ public final class FileReplacement implements AutoCloseable {
     private final FileChannel channel;
     /** Whether it fails where the owner cannot be kept or the directory cannot be synced. */
     private final boolean isStrict;
+
+    /** Null where the file system has no locks. */
+    private FileLock inUse;
 
     private boolean isReplaced;
     private boolean isKept;
@@ -64,25 +73,51 @@ public final class FileReplacement implements AutoCloseable {
 
     /**
      * For a backup, which must not fail because the one before was killed or was made by another user. The next version is written as
-     * {@code NAME.part}.
+     * {@code NAME.part}, with a lock that the system frees when the process ends.
+     *
+     * @throws IOException also if another command is writing that file
      */
-    public static FileReplacement unlocked(Path named) throws IOException {
+    public static FileReplacement viaPart(Path named) throws IOException {
         Path file = behindLinks(named.toAbsolutePath());
         Path next = withSuffix(file, PART);
+        requireIdle(next);
         // One that was left behind may have any mode, or be a link.
         Files.deleteIfExists(next);
-        return new FileReplacement(file, next, create(next), false);
+        FileReplacement replacement = new FileReplacement(file, next, create(next), false);
+        replacement.markInUse();
+        return replacement;
     }
 
-    /** Appends to the {@code NAME.part} of an earlier run. */
-    public static FileReplacement continued(Path named) throws IOException {
-        Path file = behindLinks(named.toAbsolutePath());
-        Path next = withSuffix(file, PART);
-        return new FileReplacement(
-                file, next, FileChannel.open(next, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS), false);
+    /** Fails if a running command is writing this part, which must then be neither moved nor deleted. */
+    public static void requireIdle(Path part) throws IOException {
+        if (Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS) && isInUse(part)) {
+            throw new IOException("another command is writing this file. Wait until it ends, or choose another name");
+        }
     }
 
-    /** Where {@link #unlocked} writes the next version of a file. */
+    private static boolean isInUse(Path part) {
+        try (FileChannel other = FileChannel.open(part)) {
+            return other.tryLock(LOCKED_BYTE, 1, true) == null;
+        } catch (OverlappingFileLockException inThisProcess) {
+            return true;
+        } catch (IOException unknown) {
+            // The file is another user's, or cannot be locked. If it has a writer, that one's commit fails.
+            return false;
+        }
+    }
+
+    private void markInUse() {
+        try {
+            if (inUse != null) {
+                inUse.release();
+            }
+            inUse = channel.tryLock(LOCKED_BYTE, 1, false);
+        } catch (IOException unsupported) {
+            inUse = null;
+        }
+    }
+
+    /** Where {@link #viaPart} writes the next version of a file. */
     public static Path partOf(Path named) throws IOException {
         return withSuffix(behindLinks(named.toAbsolutePath()), PART);
     }
@@ -132,6 +167,11 @@ public final class FileReplacement implements AutoCloseable {
         return Channels.newOutputStream(channel);
     }
 
+    /** Who owns the files that this process creates there. */
+    public UserPrincipal owner() throws IOException {
+        return Files.getOwner(next);
+    }
+
     /** What has been written so far. */
     public InputStream readBack() throws IOException {
         return Files.newInputStream(next);
@@ -153,12 +193,24 @@ public final class FileReplacement implements AutoCloseable {
         if (isPosix && Files.exists(file)) {
             keep(Files.readAttributes(file, PosixFileAttributes.class));
         }
+        // POSIX drops a lock when the process closes any descriptor of the file, as reading it back or changing its
+        // mode does.
+        markInUse();
         channel.force(true);
-        channel.close();
+        requireOwnFile();
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         isReplaced = true;
+        channel.close();
         if (isPosix) {
             syncDirectory();
+        }
+    }
+
+    /** A command that has not seen the lock, such as one before 0.6.0, may have put its own unfinished file under the name. */
+    private void requireOwnFile() throws IOException {
+        if (Files.size(next) != channel.size()) {
+            keepPart();
+            throw new IOException("another command has begun to write this file");
         }
     }
 
@@ -200,10 +252,11 @@ public final class FileReplacement implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
-        // After the move the name may be somebody else's lock.
-        if (!isReplaced && !isKept) {
-            Files.deleteIfExists(next);
+        try (channel) {
+            // After the move the name may be somebody else's lock.
+            if (!isReplaced && !isKept) {
+                Files.deleteIfExists(next);
+            }
         }
     }
 }

@@ -9,14 +9,13 @@ import java.util.Objects;
  * @param digest is written as the number of the form
  * @param created when the backup began, for people
  * @param prefix what all its keys begin with; empty for a backup of the whole cluster
- * @param readQuorum as it was asked for; null for the cluster's default
  */
-public record BackupHeader(BackupDigest.Kind digest, String created, String prefix, Origin origin, String readQuorum) {
+public record BackupHeader(BackupDigest.Kind digest, String created, String prefix, Origin origin) {
     private static final String BEGINS = "{\"" + BackupForm.MARK + "\":";
 
-    /** The header of a backup that every release can read, taken with the default quorum. */
+    /** The header of a backup that every release can read. */
     public BackupHeader(String created, String prefix, Origin origin) {
-        this(BackupDigest.Kind.SHA_256, created, prefix, origin, null);
+        this(BackupDigest.Kind.SHA_256, created, prefix, origin);
     }
 
     /** @throws DamagedException if the line begins no backup, or one that this version cannot read */
@@ -30,8 +29,7 @@ public record BackupHeader(BackupDigest.Kind digest, String created, String pref
                         digest,
                         RawJson.textOfMember(line, "created"),
                         Objects.requireNonNullElse(RawJson.textOfMember(line, "prefix"), ""),
-                        Origin.of(RawJson.textOfMember(line, "cluster"), RawJson.textOfMember(line, "clusterId")),
-                        RawJson.textOfMember(line, "r"));
+                        Origin.of(RawJson.textOfMember(line, "cluster"), RawJson.textOfMember(line, "clusterId")));
             }
         }
         throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
@@ -47,7 +45,6 @@ public record BackupHeader(BackupDigest.Kind digest, String created, String pref
                 + member("prefix", prefix.isEmpty() ? null : prefix)
                 + member("cluster", origin.name())
                 + member("clusterId", origin.id())
-                + member("r", readQuorum)
                 + "}";
     }
 

@@ -4,7 +4,6 @@ import io.kvorum.json.fast.Checksum;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -87,28 +86,6 @@ public final class BackupReader implements Items {
             }
             return Long.parseLong(end.group(2));
         }
-    }
-
-    /**
-     * Cuts an unfinished backup to where it can be continued, and reads what remains. The last whole line or block goes too, because it
-     * may be the end of a backup that was killed while it was verified.
-     *
-     * @throws DamagedException when what remains is not intact
-     */
-    public static BackupWriter.Beginning cutToContinue(FileChannel file, Pace pace) throws IOException {
-        file.truncate(
-                GzipBlocks.isFormatOf(file)
-                        ? GzipBlocks.lastBlockOf(file)
-                        : ResumePoint.afterLineEnd(file, Math.max(0, ResumePoint.afterLineEnd(file, file.size()) - 1)));
-        BackupReader reader = new BackupReader(Channels.newInputStream(file.position(0))).reportingTo(pace);
-        byte[] last = null;
-        for (byte[] line = reader.read(); line != null; line = reader.read()) {
-            reader.check(line);
-            reader.count(line);
-            reader.keys++;
-            last = line;
-        }
-        return new BackupWriter.Beginning(reader.digest, reader.keys, last == null ? null : BackupForm.key(last));
     }
 
     /**

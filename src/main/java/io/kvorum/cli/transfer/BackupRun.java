@@ -11,6 +11,9 @@ import java.util.function.Supplier;
 public final class BackupRun {
     private static final int FIRST_PAGE_KEYS = 1_000;
 
+    /** What a listed key costs of the rate limit. The replicas read and send it even if it has not changed, and is not in the response. */
+    private static final int LISTED_KEY_BYTES = 64;
+
     private final Cluster cluster;
     private final BackupPages pages;
     private final String prefix;
@@ -34,15 +37,23 @@ public final class BackupRun {
 
     /** Older nodes lack the route, a cluster refuses it during an upgrade, and a proxy may hide it. None of that must cost a backup. */
     private boolean probe() {
+        if (servesBackupPages()) {
+            return true;
+        }
+        // A proxy's 5xx looks like an outage. In an outage this call fails too, unless the outage has just ended.
+        String unused = cluster.page(prefix, null).get();
+        return servesBackupPages();
+    }
+
+    private boolean servesBackupPages() {
         try {
             byte[] unused = pages.backupPage(new BackupPages.Request(prefix, null, 1, "", ""))
                     .get();
             return true;
         } catch (KvClientException e) {
-            if (Cluster.isOutage(e)) {
+            if (Cluster.isOutage(e) && e.status() < 200) {
                 throw e;
             }
-            String unused = cluster.page(prefix, null).get();
             return false;
         }
     }
@@ -60,21 +71,20 @@ public final class BackupRun {
         return hasVersions;
     }
 
-    /** Writes all keys that the backup does not have yet, and its end. */
+    /** Writes all keys, and the end of the backup. */
     public void writeTo(BackupWriter backup, Predecessor predecessor, Pace pace) throws IOException {
         if (hasVersions) {
             copy(backup, predecessor, pace);
             requireSameCluster();
             backup.end();
         } else {
-            long unused = new ExportRun(cluster, new Paced(backup, pace), patience)
-                    .run(prefix, backup.resumesAfter(), backup);
+            long unused = new ExportRun(cluster, new Paced(backup, pace), patience).run(prefix, null, backup);
             requireSameCluster();
         }
     }
 
     private void copy(BackupWriter backup, Predecessor predecessor, Pace pace) throws IOException {
-        Asked asked = new Asked(predecessor, backup.resumesAfter(), FIRST_PAGE_KEYS);
+        Asked asked = new Asked(predecessor, null, FIRST_PAGE_KEYS);
         while (asked != null) {
             byte[] response = asked.await();
             BackupPage page = BackupPage.read(response, asked.window.lines());
@@ -91,7 +101,8 @@ public final class BackupRun {
                 backup.entry(line);
             }
             report.moved(backup.keys());
-            pace.advanced(response.length);
+            pace.advanced(
+                    response.length + (long) LISTED_KEY_BYTES * page.lines().size());
         }
     }
 
@@ -112,8 +123,8 @@ public final class BackupRun {
     /** A page that is on its way. */
     private final class Asked {
         private final Predecessor.Window window;
-        private final BackupPages.Request request;
         private final Supplier<byte[]> coming;
+        private BackupPages.Request request;
 
         Asked(Predecessor predecessor, String after, int limit) throws IOException {
             window = predecessor.after(after);
@@ -122,13 +133,20 @@ public final class BackupRun {
         }
 
         byte[] await() {
-            byte[] response = patience.ask(() -> pages.backupPage(request), coming);
+            byte[] response = patience.ask(this::askForHalf, coming);
             patience.moved();
             return response;
         }
+
+        /** A page fails as a whole, and with a lagging replica each of its keys needs a quorum read within the one deadline. */
+        private Supplier<byte[]> askForHalf() {
+            request = new BackupPages.Request(
+                    prefix, request.after(), Math.max(1, request.limit() / 2), request.known(), request.upTo());
+            return pages.backupPage(request);
+        }
     }
 
-    /** Makes an export keep to the rate limit, and count the keys of earlier runs too. */
+    /** Makes an export keep to the rate limit. */
     private final class Paced implements Report {
         private final BackupWriter backup;
         private final Pace pace;
@@ -151,7 +169,7 @@ public final class BackupRun {
 
         @Override
         public void moved(long keys) {
-            report.moved(backup.keys());
+            report.moved(keys);
             pace.advanced(backup.bytes() - reportedBytes);
             reportedBytes = backup.bytes();
         }

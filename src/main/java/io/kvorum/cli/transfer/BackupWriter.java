@@ -13,54 +13,22 @@ public final class BackupWriter implements Sink {
 
     private final OutputStream out;
     private final BackupDigest digest;
-    private final String resumesAfter;
     private final FastJson block = new FastJson(2 * BLOCK_BYTES);
     private long keys;
     private long bytes;
     private boolean incomplete;
 
-    /** What an unfinished backup holds. It can be continued once. */
-    public static final class Beginning {
-        private final BackupDigest digest;
-        private final long keys;
-        private final String lastKey;
-
-        Beginning(BackupDigest digest, long keys, String lastKeyOrNull) {
-            this.digest = digest;
-            this.keys = keys;
-            this.lastKey = lastKeyOrNull;
-        }
-
-        public long keys() {
-            return keys;
-        }
-    }
-
-    /** Begins a backup. */
     public BackupWriter(OutputStream out, BackupHeader header) {
-        this(out, new Beginning(header.digest().begin(), 0, null));
+        this.out = out;
+        this.digest = header.digest().begin();
         add(BackupForm.line(header.json()));
     }
 
-    /** Continues a backup, whose beginning the stream appends to. */
-    public BackupWriter(OutputStream out, Beginning beginning) {
-        this.out = out;
-        this.digest = beginning.digest;
-        this.keys = beginning.keys;
-        this.resumesAfter = beginning.lastKey;
-    }
-
-    /** The last key that an earlier run wrote; null if there is none. */
-    String resumesAfter() {
-        return resumesAfter;
-    }
-
-    /** How many keys the backup has, including those of earlier runs. */
     public long keys() {
         return keys;
     }
 
-    /** The length of the lines of this run. */
+    /** The length of its lines. */
     long bytes() {
         return bytes;
     }

@@ -14,14 +14,13 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A gzip stream in which each write is a member of its own (RFC 1952), here called a block. Any gzip reads it. As in the BGZF format, an
- * extra field has the length of each block, so that a file can be cut between two blocks and continued.
+ * A gzip stream in which each write is a member of its own (RFC 1952), here called a block. Any gzip reads it. An empty extra field
+ * marks each block, so that the last one can be read alone, and the file can be told from one that a user has compressed.
  */
 public final class GzipBlocks extends OutputStream {
-    /** The header of a member, up to the content of its extra field "KV". */
-    private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 4, 0, 0, 0, 0, 0, (byte) 0xff, 8, 0, 'K', 'V', 4, 0};
+    /** The header of a member, with its extra field "KV". */
+    private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 4, 0, 0, 0, 0, 0, (byte) 0xff, 4, 0, 'K', 'V', 0, 0};
 
-    private static final int HEADER_BYTES = HEADER.length + Integer.BYTES;
     private static final int TRAILER_BYTES = 2 * Integer.BYTES;
 
     private final OutputStream out;
@@ -45,7 +44,6 @@ public final class GzipBlocks extends OutputStream {
         ByteBuffer.wrap(block)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(HEADER)
-                .putInt(end + TRAILER_BYTES)
                 .putInt(end, (int) crc.getValue())
                 .putInt(end + Integer.BYTES, length);
         out.write(block, 0, end + TRAILER_BYTES);
@@ -57,7 +55,7 @@ public final class GzipBlocks extends OutputStream {
         try {
             deflater.setInput(bytes, from, length);
             deflater.finish();
-            int end = HEADER_BYTES;
+            int end = HEADER.length;
             while (!deflater.finished()) {
                 if (end + TRAILER_BYTES == block.length) {
                     block = Arrays.copyOf(block, 2 * block.length);
@@ -77,7 +75,7 @@ public final class GzipBlocks extends OutputStream {
 
     /** Whether the file begins with a block. */
     static boolean isFormatOf(FileChannel file) throws IOException {
-        return lengthAt(file, 0) > 0;
+        return Arrays.equals(ResumePoint.read(file, 0, HEADER.length), HEADER);
     }
 
     /** Whether another program has compressed the file. */
@@ -85,21 +83,9 @@ public final class GzipBlocks extends OutputStream {
         return Arrays.equals(ResumePoint.read(file, 0, 2), Arrays.copyOf(HEADER, 2)) && !isFormatOf(file);
     }
 
-    /** Where the last whole block begins, not counting any behind a damaged header; 0 if there is none. */
-    static long lastBlockOf(FileChannel file) throws IOException {
-        long size = file.size();
-        long last = 0;
-        long at = 0;
-        for (int length = lengthAt(file, at); length > 0 && at + length <= size; length = lengthAt(file, at)) {
-            last = at;
-            at += length;
-        }
-        return last;
-    }
-
     /** The content of the last block that begins in these final bytes of a file. */
     static byte[] lastContent(byte[] tail) throws IOException {
-        for (int at = tail.length - HEADER_BYTES; at >= 0; at--) {
+        for (int at = tail.length - HEADER.length; at >= 0; at--) {
             if (ByteScan.hasAt(tail, at, HEADER)) {
                 try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(tail, at, tail.length - at))) {
                     return in.readAllBytes();
@@ -107,13 +93,5 @@ public final class GzipBlocks extends OutputStream {
             }
         }
         throw new EOFException("the last block is missing");
-    }
-
-    /** The length of the block at this position; 0 if none begins there. */
-    private static int lengthAt(FileChannel file, long position) throws IOException {
-        byte[] header = ResumePoint.read(file, position, HEADER_BYTES);
-        return header.length == HEADER_BYTES && ByteScan.hasAt(header, 0, HEADER)
-                ? ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(HEADER.length)
-                : 0;
     }
 }

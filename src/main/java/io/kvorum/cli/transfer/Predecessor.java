@@ -9,12 +9,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**
- * An earlier backup whose lines a new one copies, where the cluster says that the key still has that version. Both are in key order, so it
- * is read once, a window at a time. Its age does not matter, and neither do lines that it lacks.
+ * The earlier backups whose lines a new one copies, where the cluster says that the key still has that version. All are in key order, so
+ * each is read once, a window at a time, and supplies the keys after the end of the one before. Their age does not matter, and neither do
+ * lines that they lack.
  */
 public final class Predecessor implements Closeable {
     /** A node lists about this many keys in one step. */
@@ -22,12 +25,17 @@ public final class Predecessor implements Closeable {
 
     private static final int WINDOW_BYTES = 4 << 20;
 
-    private final Path file;
-    private final boolean isUnfinished;
+    /** Those that have not ended. The first one is being read. */
+    private final Deque<Path> files;
+
+    private final Path complete;
+    private final Pace pace;
     private final List<byte[]> lines = new ArrayList<>();
     private InputStream in;
     private BackupReader reader;
-    private boolean hasEnded;
+    private byte[] lastLine;
+    /** Whether the current file has yet to get past {@link #lastLine}, which an earlier file supplied. */
+    private boolean isBehind;
 
     /**
      * Consecutive lines.
@@ -52,55 +60,70 @@ public final class Predecessor implements Closeable {
         }
     }
 
-    private Predecessor(Path fileOrNull, boolean isUnfinished) {
-        this.file = fileOrNull;
-        this.isUnfinished = isUnfinished;
-        this.hasEnded = fileOrNull == null;
+    /**
+     * Opens no file yet.
+     *
+     * @param unfinished backups that end wherever they are torn. Each line before that has its checksum
+     * @param completeOrNull comes last, and is verified while it is read
+     */
+    public Predecessor(List<Path> unfinished, Path completeOrNull, Pace pace) {
+        this.files = new ArrayDeque<>(unfinished);
+        this.complete = completeOrNull;
+        this.pace = pace;
+        if (completeOrNull != null) {
+            files.add(completeOrNull);
+        }
     }
 
     public static Predecessor none() {
-        return new Predecessor(null, false);
-    }
-
-    /** A backup that is verified while it is read. */
-    public static Predecessor complete(Path file) {
-        return new Predecessor(file, false);
-    }
-
-    /** A backup that ends wherever it is torn. Each line before that has its checksum. */
-    public static Predecessor unfinished(Path file) {
-        return new Predecessor(file, true);
+        return new Predecessor(List.of(), null, Pace.UNLIMITED);
     }
 
     /** The first lines after a key, or after none. The key must not be lower than in the call before. */
-    Window after(String keyOrNull) throws DamagedException {
-        try {
-            do {
-                fill();
-            } while (keyOrNull != null && dropUpTo(keyOrNull));
-            return new Window(List.copyOf(lines), hasEnded ? null : BackupForm.key(lines.get(lines.size() - 1)));
-        } catch (IOException e) {
-            if (!isUnfinished) {
-                throw new DamagedException(e);
-            }
-            hasEnded = true;
-            return new Window(List.copyOf(lines), null);
-        }
+    Window after(String keyOrNull) throws IOException {
+        do {
+            fill();
+        } while (keyOrNull != null && dropUpTo(keyOrNull));
+        return new Window(List.copyOf(lines), files.isEmpty() ? null : BackupForm.key(lastLine));
     }
 
     private void fill() throws IOException {
-        if (reader == null && !hasEnded) {
-            in = Files.newInputStream(file);
-            reader = new BackupReader(in);
-        }
         long bytes = lines.stream().mapToLong(line -> line.length).sum();
-        while (!hasEnded && lines.size() < WINDOW_KEYS && bytes < WINDOW_BYTES) {
-            byte[] line = reader.nextLine();
-            hasEnded = line == null;
-            if (line != null) {
+        while (!files.isEmpty() && lines.size() < WINDOW_KEYS && bytes < WINDOW_BYTES) {
+            byte[] line = nextLineOrNull();
+            if (line == null) {
+                close();
+                files.remove();
+                isBehind = lastLine != null;
+            } else {
+                lastLine = line;
                 lines.add(line);
                 bytes += line.length;
             }
+        }
+    }
+
+    /** The current file's next line after {@link #lastLine}. */
+    private byte[] nextLineOrNull() throws DamagedException {
+        try {
+            if (reader == null) {
+                in = Files.newInputStream(files.element());
+                reader = new BackupReader(in).reportingTo(pace);
+            }
+            byte[] line = reader.nextLine();
+            if (isBehind) {
+                String lastKey = BackupForm.key(lastLine);
+                while (line != null && Utf8.compare(BackupForm.key(line), lastKey) <= 0) {
+                    line = reader.nextLine();
+                }
+                isBehind = false;
+            }
+            return line;
+        } catch (IOException e) {
+            if (files.element().equals(complete)) {
+                throw new DamagedException(e);
+            }
+            return null;
         }
     }
 
@@ -122,6 +145,7 @@ public final class Predecessor implements Closeable {
 
     @Override
     public void close() throws IOException {
+        reader = null;
         if (in != null) {
             in.close();
         }

@@ -55,7 +55,7 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
     }
 
     /** The place after the last line end before this one; 0 when there is none. */
-    static long afterLineEnd(FileChannel file, long before) throws IOException {
+    private static long afterLineEnd(FileChannel file, long before) throws IOException {
         long to = before;
         while (to > 0) {
             int length = (int) Math.min(BLOCK, to);

@@ -48,11 +48,7 @@ class BackupDirectoryTest {
 
     private static NewBackup backup(Origin origin, String prefix, NewBackup.Content content) {
         return new NewBackup(
-                new BackupHeader(BackupDigest.Kind.XXH3, "now", prefix, origin, null),
-                false,
-                true,
-                Pace.UNLIMITED,
-                content);
+                new BackupHeader(BackupDigest.Kind.XXH3, "now", prefix, origin), false, true, Pace.UNLIMITED, content);
     }
 
     private BackupDirectory on(int day) {
@@ -135,7 +131,8 @@ class BackupDirectoryTest {
 
     @Test
     void compressed_backups_rotate_with_the_others_unless_a_user_has_compressed_them() throws IOException {
-        Path first = add(1, WHOLE);
+        BackupHeader released = new BackupHeader("now", "", PROD);
+        Path first = add(1, new NewBackup(released, false, false, Pace.UNLIMITED, WHOLE.content()));
         Path archived = Path.of(first + ".gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(archived))) {
             Files.copy(first, out);

@@ -8,10 +8,11 @@ import io.kvorum.cli.transfer.BackupRun;
 import io.kvorum.cli.transfer.Cluster;
 import io.kvorum.cli.transfer.Item;
 import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.transfer.Predecessor;
 import io.kvorum.cli.transfer.Report;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -35,9 +37,16 @@ public final class BackupJob {
     /** Takes the place of a pause between two attempts. */
     public LongConsumer rest = millis -> {};
 
+    /** The bytes of each step that the last run reported to its task. */
+    final List<Long> steps = new ArrayList<>();
+
+    /** Answers a request for a page of {@code GET /kv}. */
+    Supplier<String> listPage = () -> {
+        throw new AssertionError("the cluster has refused the route of backups");
+    };
+
     public boolean compress;
     String prefix = "";
-    String readQuorum;
     Instant now = Instant.now();
 
     private final BackupPages cluster;
@@ -73,18 +82,25 @@ public final class BackupJob {
         return file;
     }
 
+    /** Takes a backup that is stored nowhere. */
+    void toStream(Predecessor predecessor) throws IOException {
+        NewBackup backup = begin(BackupDigest.Kind.SHA_256);
+        backup.content().writeTo(backup.beginIn(OutputStream.nullOutputStream()), predecessor, OptionalLong.empty());
+    }
+
     private NewBackup begin(BackupDigest.Kind digest) {
         read.clear();
         told.clear();
+        steps.clear();
         pages = 0;
         Watched watched = new Watched();
         BackupRun run = new BackupRun(watched, watched, prefix, Report.IGNORED);
         return new NewBackup(
-                new BackupHeader(digest, now.toString(), prefix, run.origin(), readQuorum),
+                new BackupHeader(digest, now.toString(), prefix, run.origin()),
                 compress,
                 run.hasVersions(),
-                Pace.UNLIMITED,
-                (writer, predecessor, formerKeys) -> run.writeTo(writer, predecessor, bytes -> {}));
+                steps::add,
+                (writer, predecessor, formerKeys) -> run.writeTo(writer, predecessor, steps::add));
     }
 
     /** Verifies a backup, and returns the write that would restore each key. */
@@ -139,7 +155,7 @@ public final class BackupJob {
 
         @Override
         public Supplier<String> page(String keysPrefix, String after) {
-            throw new AssertionError("the cluster has refused the route of backups");
+            return listPage;
         }
 
         @Override

@@ -82,7 +82,11 @@ class BackupNodesTest extends CliTest {
             assertThat(values(second)).isEqualTo(expected);
             assertThat(BackupJob.writes(second).get(key(2)).containsKey("expires"))
                     .isTrue();
-            assertThat(session.await(cluster.estimateKeys(""))).isBetween(450L, 501L);
+            assertThat(session.await(cluster.estimateKeys("", false))).isBetween(450L, 501L);
+            assertThat(session.await(cluster.estimateKeys("k001", true))).isEqualTo(100);
+            assertThat(cluster.estimateKeys("k001", false).failed())
+                    .as("not counted")
+                    .isTrue();
             assertCommandsTakeBothKinds(nodes);
         }
     }

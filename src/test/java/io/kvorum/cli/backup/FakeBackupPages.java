@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A cluster in a map, whose pages are written by the code of a node. */
@@ -21,6 +22,8 @@ final class FakeBackupPages implements BackupPages {
     final NavigableMap<String, String> values = new TreeMap<>();
     Origin origin = new Origin("prod", "1");
     int pageKeys = 20;
+    /** Runs when the response to a request is awaited, and may throw. */
+    Consumer<Request> beforeResponse = request -> {};
 
     static String key(int number) {
         return "k%05d".formatted(number);
@@ -58,7 +61,10 @@ final class FakeBackupPages implements BackupPages {
             }
         }
         byte[] page = BackupPageJson.response(new ListAnswer(entries, next), known);
-        return () -> page;
+        return () -> {
+            beforeResponse.accept(request);
+            return page;
+        };
     }
 
     @Override

@@ -4,13 +4,17 @@ import static io.kvorum.cli.backup.BackupJob.values;
 import static io.kvorum.cli.backup.FakeBackupPages.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.transfer.Predecessor;
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,7 +43,11 @@ class InterruptedBackupTest {
     }
 
     private Path killed() throws IOException {
-        job.killAt(FATAL_PAGE);
+        return killedAt(FATAL_PAGE);
+    }
+
+    private Path killedAt(int page) throws IOException {
+        job.killAt(page);
         assertThatThrownBy(() -> job.toDirectory(directory)).isInstanceOf(BackupJob.Killed.class);
         return parts().get(parts().size() - 1);
     }
@@ -58,51 +66,63 @@ class InterruptedBackupTest {
 
     @ParameterizedTest
     @CsvSource({"false, 0", "false, 1", "false, 9000", "true, 0", "true, 1", "true, 900"})
-    void a_scheduled_backup_continues_its_file_wherever_that_was_torn(boolean compress, int lostBytes)
-            throws IOException {
+    void a_scheduled_backup_resumes_wherever_it_was_torn_and_has_the_writes_made_in_between(
+            boolean compress, int lostBytes) throws IOException {
         job.compress = compress;
         Path part = killed();
         byte[] written = Files.readAllBytes(part);
         Files.write(part, Arrays.copyOf(written, written.length - lostBytes));
-        cluster.values.put(key(190), "later");
-        job.now = job.now.plus(Duration.ofMinutes(10));
+        cluster.values.put(key(3), "new");
+        cluster.values.remove(key(4));
 
-        Path file = job.toDirectory(directory);
-
-        assertThat(file + ".part").as("named by its first start").isEqualTo(part.toString());
-        assertThat(values(file)).isEqualTo(cluster.values);
-        assertThat(job.read).hasSizeBetween(80, 140);
-        assertThat(job.told).singleElement().asString().startsWith("continuing the backup that began at");
+        assertThat(values(job.toDirectory(directory))).isEqualTo(cluster.values);
+        assertThat(job.read).startsWith(key(3)).hasSizeBetween(81, 110);
+        assertThat(job.told).containsExactly(Unfinished.RESUMING);
         assertThat(parts()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void one_that_was_killed_during_its_verification_is_finished(boolean compress) throws IOException {
+    void one_that_was_killed_during_its_verification_reads_only_what_was_written_since(boolean compress)
+            throws IOException {
         job.compress = compress;
         Path file = job.toDirectory(directory);
         Files.move(file, Path.of(file + ".part"));
+        cluster.values.put(key(3), "new");
 
-        assertThat(job.toDirectory(directory)).isEqualTo(file);
-        assertThat(values(file)).isEqualTo(cluster.values);
-        assertThat(job.read).hasSizeLessThan(2);
+        assertThat(values(job.toDirectory(directory))).isEqualTo(cluster.values);
+        assertThat(job.read).containsExactly(key(3));
     }
 
     @Test
-    void a_continued_backup_goes_on_with_its_predecessor() throws IOException {
+    void each_value_comes_from_the_last_run_that_got_to_its_key() throws IOException {
         job.toDirectory(directory);
-        cluster.values.put(key(3), "new");
-        cluster.values.put(key(190), "new");
+        cluster.values.put(key(100), "new");
         killed();
+        cluster.values.put(key(3), "new");
+        killedAt(4);
+        cluster.values.put(key(190), "new");
 
         assertThat(values(job.toDirectory(directory))).isEqualTo(cluster.values);
         assertThat(job.read).containsExactly(key(190));
+        assertThat(parts()).isEmpty();
+    }
+
+    @Test
+    void passing_over_the_beginning_of_the_last_backup_counts_as_progress() throws IOException {
+        Path file = job.toDirectory(directory);
+        Path part = Files.copy(file, Path.of(file + ".part"));
+        List<Long> steps = new ArrayList<>();
+        try (Predecessor predecessor = new Predecessor(List.of(part), file, steps::add)) {
+            job.toStream(predecessor);
+        }
+        // Each file has six steps of 256 KiB.
+        assertThat(steps).hasSize(12).containsOnly(0L);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"old", "weaker", "compressed", "hole"})
-    void one_that_cannot_be_continued_gives_only_its_unchanged_values(String flaw) throws IOException {
-        job.readQuorum = flaw.equals("weaker") ? "one" : null;
+    @ValueSource(strings = {"old", "compressed", "hole"})
+    void an_old_different_or_damaged_one_gives_its_unchanged_values(String flaw) throws IOException {
         job.compress = flaw.equals("compressed");
         Path part = killed();
         if (flaw.equals("hole")) {
@@ -112,15 +132,31 @@ class InterruptedBackupTest {
         } else if (flaw.equals("old")) {
             age(part);
         }
-        job.readQuorum = null;
         job.compress = false;
         cluster.values.put(key(3), "new");
-        cluster.values.remove(key(4));
 
         assertThat(values(job.toDirectory(directory))).isEqualTo(cluster.values);
         assertThat(job.read).startsWith(key(3)).hasSizeLessThan(100);
-        assertThat(job.told).singleElement().asString().startsWith("not continuing " + part.getFileName());
         assertThat(parts()).isEmpty();
+    }
+
+    @Test
+    @NeedsPosix
+    void the_files_of_another_user_are_not_used() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
+        Path file = directory.resolve("monday");
+        job.killAt(FATAL_PAGE);
+        assertThatThrownBy(() -> job.toFile(file)).isInstanceOf(BackupJob.Killed.class);
+        Files.setAttribute(parts().get(0), "unix:uid", 4711);
+        job.toFile(file);
+        assertThat(job.read).hasSize(KEYS);
+
+        Path complete = job.toDirectory(directory);
+        Files.setAttribute(killed(), "unix:uid", 4711);
+        Files.setAttribute(complete, "unix:uid", 4711);
+        job.toDirectory(directory);
+        assertThat(job.read).hasSize(KEYS);
+        assertThat(job.told).hasSize(2).allMatch(line -> line.endsWith("belongs to another user"));
     }
 
     @Test
@@ -158,10 +194,21 @@ class InterruptedBackupTest {
     }
 
     @Test
-    void runs_that_are_killed_night_after_night_leave_two_files_at_most() throws IOException {
-        for (int night = 0; night < 4; night++) {
-            age(killed());
+    void runs_that_are_killed_ever_earlier_leave_three_files_at_most_and_keep_the_longest() throws IOException {
+        for (int page = FATAL_PAGE; page > 3; page--) {
+            killedAt(page);
         }
+        assertThat(parts()).hasSize(3);
+
+        job.toDirectory(directory);
+        assertThat(job.read).hasSize(80);
+    }
+
+    @Test
+    void a_run_that_gets_further_replaces_the_files_of_earlier_ones() throws IOException {
+        killedAt(4);
+        killedAt(6);
+        killedAt(8);
         assertThat(parts()).hasSize(2);
     }
 
@@ -192,6 +239,20 @@ class InterruptedBackupTest {
 
         assertThat(values(job.toFile(file))).isEqualTo(cluster.values);
         assertThat(job.read).startsWith(key(3), key(120)).hasSize(81);
+        assertThat(parts()).isEmpty();
+    }
+
+    @Test
+    void a_named_backup_that_is_running_keeps_its_file_and_a_second_one_is_refused() throws IOException {
+        Path file = directory.resolve("monday");
+        BackupJob second = new BackupJob(cluster);
+        job.beforePage = page -> {
+            if (page == FATAL_PAGE) {
+                assertThatThrownBy(() -> second.toFile(file)).hasMessageContaining("another command is writing");
+            }
+        };
+
+        assertThat(values(job.toFile(file))).isEqualTo(cluster.values);
         assertThat(parts()).isEmpty();
     }
 
