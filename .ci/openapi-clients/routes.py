@@ -11,4 +11,4 @@ def assert_all_called(paths: dict[str, Any], program: str) -> None:
     for path in paths.values():
         for operation in path.values():
             name = re.sub("([A-Z])", r"_\1", operation["operationId"]).lower()
-            assert re.search(rf"\b{name}(\.sync(_detailed)?)?\(", source), f"{program} does not call {name}"
+            assert re.search(rf"\b{name}(\.sync(_detailed)?|_without_preload_content)?\(", source), f"{program} does not call {name}"

@@ -30,7 +30,7 @@ assert code_of_failure(lambda: keys.put_key(key, body, if_none_match="*")) == "p
 assert keys.get_key(key).value == value
 assert json.loads(keys.get_key_without_preload_content(key, raw=True).read()) == value
 assert [entry.key for entry in keys.list_keys(prefix=prefix).keys or []] == [key]
-assert '"version":' in keys.get_backup_page(api.KnownVersions(), prefix=prefix)
+assert b'"version":' in keys.get_backup_page_without_preload_content(api.KnownVersions(), prefix=prefix).read()
 with keys.list_keys_without_preload_content(prefix=prefix, watch=True, _headers={"Accept": "text/event-stream"}) as events:
     assert b"event: synced\n" in iter(events)
 items = [api.BatchItem(key=prefix, value=1), api.BatchItem(op="get", key="absent")]

@@ -46,7 +46,9 @@ assert typed(models.WriteResult, put_key.sync(key, client=kv, body=body, if_none
 assert typed(models.Problem, put_key.sync(key, client=kv, body=body, if_none_match="*")).code == "precondition_failed"
 assert typed(models.ReadResult, get_key.sync(key, client=kv)).value == value
 assert typed(list, typed(models.ListPage, list_keys.sync(client=kv, prefix=prefix)).keys)[0].key == key
-assert b'"version":' in get_backup_page.sync_detailed(client=kv, body=models.KnownVersions(), prefix=prefix).content
+# The generator leaves out responses of lines, so the client must accept a status that it does not know.
+page = get_backup_page.sync_detailed(client=AuthenticatedClient(url, token), body=models.KnownVersions(), prefix=prefix)
+assert b'"version":' in page.content
 put_key.sync(prefix, client=kv, body=File(io.BytesIO(b"\xff\0")))
 assert typed(models.ReadResult, get_key.sync(prefix, client=kv)).value_base_64 == "/wA="
 items = [models.BatchItem(key=prefix, value=1), models.BatchItem(op=models.BatchItemOp.GET, key="absent")]
