@@ -46,7 +46,7 @@ public final class Cleanup implements TopologyListener {
 
     static final long MAX_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    /** The longest delay after a pass that only found replicas unavailable, which costs a few calls. */
+    /** The longest delay while replicas are unavailable. Finding them so again costs only a few calls. */
     static final long MAX_WAITING_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     private final ReplicationSettings settings;
@@ -129,7 +129,7 @@ public final class Cleanup implements TopologyListener {
             delayMillis = FIRST_MILLIS;
         }
         hadRecordsLeft = progress.isShown();
-        delayMillis = Math.min(outcome.hasScanned() ? MAX_MILLIS : MAX_WAITING_MILLIS, 2 * delayMillis);
+        delayMillis = Math.min(outcome.isWaiting() ? MAX_WAITING_MILLIS : MAX_MILLIS, 2 * delayMillis);
         later();
     }
 }

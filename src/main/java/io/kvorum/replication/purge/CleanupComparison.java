@@ -1,8 +1,6 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.repair.Differences;
 import io.kvorum.ring.KeyRanges;
@@ -26,8 +24,8 @@ final class CleanupComparison {
     private static final int BITS_PER_KEY = 16;
     private static final int MIN_BITS = 4_096;
 
-    /** A node runs only a few scans at a time, and after a join all members ask the newcomer. */
-    private static final int OVERLOADED_ATTEMPTS = 10;
+    /** A busy replica may miss a call, and leaving out its ranges would cost another scan of the table. */
+    private static final int ATTEMPTS = 5;
 
     private static final long RETRY_MILLIS = 1_000;
     private static final long REST_MILLIS = 1;
@@ -132,7 +130,7 @@ final class CleanupComparison {
             search = new Differences(host.digests(), node, ranges, Differences.Side.OWN);
             step(node, ranges, attempt);
         } else {
-            leaveOut(node, ranges);
+            failed(node, ranges, attempt);
         }
     }
 
@@ -148,15 +146,15 @@ final class CleanupComparison {
                 return;
             }
             KeyRanges left = ranges.minus(search.searched());
-            if (ReplicaFailures.is(failure, FailureCode.OVERLOADED) && attempt < OVERLOADED_ATTEMPTS) {
-                after(RETRY_MILLIS, () -> search(node, left, left.equals(ranges) ? attempt + 1 : 1));
-            } else {
-                leaveOut(node, left);
-            }
+            failed(node, left, left.equals(ranges) ? attempt : 1);
         });
     }
 
-    private void leaveOut(String node, KeyRanges ranges) {
+    private void failed(String node, KeyRanges ranges, int attempt) {
+        if (attempt < ATTEMPTS) {
+            after(RETRY_MILLIS, () -> search(node, ranges, attempt + 1));
+            return;
+        }
         unavailable.add(node);
         compared = compared.minus(ranges);
         after(REST_MILLIS, this::nextReplica);

@@ -54,10 +54,10 @@ final class CleanupPass implements PacedWalk.Visitor {
     /**
      * How a pass has ended.
      *
-     * @param hasScanned false if no range could be compared with all its replicas
+     * @param isWaiting whether the pass only found replicas unavailable, or removed records and had to postpone others
      * @param unavailable the replicas that could not be compared
      */
-    record Outcome(boolean hasScanned, Set<String> unavailable) {}
+    record Outcome(boolean isWaiting, Set<String> unavailable) {}
 
     CleanupPass(
             ReplicationSettings settings,
@@ -265,6 +265,6 @@ final class CleanupPass implements PacedWalk.Visitor {
         } else if (whole) {
             progress.end();
         }
-        outcome.complete(new Outcome(walk != null, unavailable));
+        outcome.complete(new Outcome(walk == null || (removed > 0 && !unavailable.isEmpty()), unavailable));
     }
 }

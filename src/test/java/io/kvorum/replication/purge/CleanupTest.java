@@ -475,11 +475,11 @@ class CleanupTest {
     }
 
     @Test
-    void replica_that_has_too_many_scans_is_asked_again_in_the_same_pass() {
+    void replica_that_misses_a_few_calls_is_asked_again_in_the_same_pass() {
         fill(MANY_KEYS);
-        withoutDigests.put("node4", FailureCode.OVERLOADED);
+        withoutDigests.put("node4", FailureCode.OUTCOME_UNKNOWN);
         cleanup.start();
-        time.advance(15_000);
+        time.advance(14_000);
 
         withoutDigests.clear();
         time.advance(5_000);
@@ -501,7 +501,7 @@ class CleanupTest {
         assertThat(digestCalls).containsEntry("node2", calls);
         assertThat(tasks.all).singleElement().matches(task -> task.hasEnded);
         withoutDigests.clear();
-        time.advance(Cleanup.MAX_WAITING_MILLIS + 5_000);
+        time.advance(Cleanup.MAX_WAITING_MILLIS + 10_000);
         assertThat(own.keySet()).isEqualTo(ownKeys());
     }
 
