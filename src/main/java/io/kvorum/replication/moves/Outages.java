@@ -23,18 +23,24 @@ final class Outages {
      */
     private static final Duration WITHOUT_QUORUM_AFTER_OUTAGE = Duration.ofMinutes(1);
 
+    /** How long a node must stay up before a move forgets its downtime. A node in a crash loop responds now and then. */
+    private static final Duration UNTIL_RECOVERED = Duration.ofMinutes(5);
+
     private final Map<String, Long> downSinceNanos = new HashMap<>();
+    /** The nodes that the running move has waited for, and that have not recovered since. */
+    private final Map<String, Waited> waited = new HashMap<>();
+
     private long nowNanos;
     private boolean isMoving;
-
-    /** Since when the running move has counted the nodes' downtime. */
-    private long waitingSinceNanos;
 
     /** Since when the move has failed requests that the current layout alone would serve; null if it does not. */
     private Long failingSinceNanos;
 
     /** Whether the current layout may have lacked a quorum since both layouts last had all their quorums. */
     private boolean followsOutage;
+
+    /** The sum of a node's outages, and when it was last found to be down. */
+    private record Waited(long totalNanos, long lastNanos) {}
 
     /**
      * Checks which nodes are down. Call this twice a second.
@@ -43,14 +49,31 @@ final class Outages {
      * @param answers the same, but false before the first call has ended
      */
     void observe(Layout layout, Predicate<String> reachable, Predicate<String> answers, long observedNanos) {
+        long elapsedNanos = observedNanos - nowNanos;
         nowNanos = observedNanos;
         isMoving = layout.isMoving();
         Set<String> down = nodesExcept(layout, reachable);
         downSinceNanos.keySet().retainAll(down);
+        if (isMoving) {
+            addDowntime(down, elapsedNanos);
+        }
         down.forEach(node -> downSinceNanos.putIfAbsent(node, nowNanos));
         if (isMoving) {
             observeMove(layout, down, nodesExcept(layout, answers));
         }
+    }
+
+    /** The elapsed time counts for the nodes that were down at the previous check too. */
+    private void addDowntime(Set<String> down, long elapsedNanos) {
+        for (String node : down) {
+            long more = downSinceNanos.containsKey(node) ? elapsedNanos : 0;
+            waited.put(node, new Waited(waitedNanos(node) + more, nowNanos));
+        }
+        waited.values().removeIf(node -> nowNanos - node.lastNanos() >= UNTIL_RECOVERED.toNanos());
+    }
+
+    private long waitedNanos(String node) {
+        return waited.containsKey(node) ? waited.get(node).totalNanos() : 0;
     }
 
     private static Set<String> nodesExcept(Layout layout, Predicate<String> excepted) {
@@ -62,7 +85,7 @@ final class Outages {
                 layout.ring().nodes().stream().filter(id -> !down.contains(id)).count();
         if (up < VoterList.majorityOf(layout.ring().nodes().size())) {
             // This node may be the one that is cut off, or the first to return, and then knows nothing of the others.
-            waitingSinceNanos = nowNanos;
+            waited.clear();
         }
         if (!MoveQuorums.servesAll(layout, down)) {
             followsOutage = true;
@@ -86,7 +109,7 @@ final class Outages {
     void reset(boolean moving, long observedNanos) {
         isMoving = moving;
         nowNanos = observedNanos;
-        waitingSinceNanos = observedNanos;
+        waited.clear();
         failingSinceNanos = null;
         followsOutage = false;
     }
@@ -97,9 +120,12 @@ final class Outages {
         return failingSinceNanos != null && nowNanos - failingSinceNanos >= tolerated.toNanos();
     }
 
-    /** How long the node has been down. During a move, only the time that the move has waited for it counts. */
+    /**
+     * How long the node has been down; zero if it is up. During a move, this is the time that the move has waited for it,
+     * in all outages since the node last recovered.
+     */
     Duration downtime(String node) {
-        return Duration.ofNanos(isMoving ? Math.min(downNanos(node), nowNanos - waitingSinceNanos) : downNanos(node));
+        return Duration.ofNanos(isMoving && downSinceNanos.containsKey(node) ? waitedNanos(node) : downNanos(node));
     }
 
     /** Whether more than a passing failure keeps the node from responding. */

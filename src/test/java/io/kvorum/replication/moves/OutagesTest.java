@@ -90,4 +90,29 @@ class OutagesTest {
         assertThat(outages.downtime("b")).hasSeconds(5);
         assertThat(outages.failsRequests()).isFalse();
     }
+
+    @Test
+    void a_move_adds_up_the_outages_of_a_node_until_it_has_stayed_up_for_five_minutes() {
+        observed(moving, "abcd", 0);
+        observed(moving, "abcd", 100);
+        assertThat(observed(moving, "abcde", 101).downtime("e")).isZero();
+        observed(moving, "abcde", 399);
+        observed(moving, "abcd", 400);
+        assertThat(observed(moving, "abcd", 450).downtime("e")).hasSeconds(150);
+
+        observed(moving, "abcde", 451);
+        observed(moving, "abcde", 750);
+        observed(moving, "abcd", 751);
+        assertThat(observed(moving, "abcd", 761).downtime("e")).hasSeconds(10);
+    }
+
+    @Test
+    void the_next_move_counts_from_its_own_beginning() {
+        observed(moving, "abcd", 0);
+        observed(moving, "abcd", 100);
+
+        outages.reset(true, TimeUnit.SECONDS.toNanos(110));
+
+        assertThat(observed(moving, "abcd", 112).downtime("e")).hasSeconds(2);
+    }
 }
