@@ -28,7 +28,8 @@ record SkippedEpochs(long from, long to) {
                 .orElse(Long.MAX_VALUE);
         long lastCame = current.entries().stream()
                 .filter(entry -> entry.isMember() && !entry.id().equals(self))
-                .mapToLong(MemberEntry::changedAt)
+                // A change of address reassigns no keys.
+                .mapToLong(MemberEntry::joinedAt)
                 .max()
                 .orElse(0);
         return lastCame < firstLeft ? NOTHING : new SkippedEpochs(firstLeft, lastCame - 1);

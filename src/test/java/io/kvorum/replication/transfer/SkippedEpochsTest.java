@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SkippedEpochsTest {
@@ -42,6 +43,18 @@ class SkippedEpochsTest {
 
         assertThat(of("node1", three, left)).isEqualTo(SkippedEpochs.NOTHING);
         assertThat(of("node1", left, left.join(NODE4))).isEqualTo(SkippedEpochs.NOTHING);
+    }
+
+    @Test
+    void change_of_address_passes_nothing_on_unless_it_undoes_a_departure() {
+        Topology left = three.describe("node2", Map.of("tls", "no")).leave("node3");
+        Topology moved = left.describe("node1", Map.of("tls", "no")).move(new Member("node2", "localhost:22"));
+        Topology alsoLeft = left.leave("node2");
+
+        assertThat(of("node1", three, moved)).isEqualTo(SkippedEpochs.NOTHING);
+        assertThat(of("node1", three, moved.merge(alsoLeft).notingReturns(alsoLeft))
+                        .contains(alsoLeft.epoch()))
+                .isTrue();
     }
 
     @Test

@@ -103,6 +103,27 @@ class MoveRebootSchedulesTest {
         traffic.assertNothingLostAmong(1, 2, 3, 4);
     }
 
+    /** The dead member keeps the members from recording that they have settled after the leave. */
+    @Test
+    void source_that_restarts_after_a_leave_and_a_change_of_address_still_delivers() {
+        script = MoveScript.of(5);
+        script.kill(5);
+        assertThat(script.command(1, new CoordinatorMessages.Leave("node4", true)))
+                .isEqualTo("ok");
+        script.pass(10_000);
+        beginMove(script, 1, 2, 3, 5, 6);
+        assertThat(script.topology(1).mayStillHandOver("node4")).isTrue();
+
+        script.changeAddress(2);
+        script.start(2);
+        script.pass(NOTICED_MILLIS);
+        script.kill(3);
+        script.start(3);
+        script.drop("");
+
+        script.until("the switch", () -> move.equals(script.topology(1).layout().last()));
+    }
+
     @Test
     void move_outlasts_a_power_loss_of_all_nodes_that_return_at_different_times() {
         beginMove(MoveScript.of(3), 1, 2, 3, 4);
