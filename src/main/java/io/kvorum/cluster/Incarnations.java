@@ -27,6 +27,7 @@ public final class Incarnations {
     private static final int PAST = 64;
 
     private static final String QUARANTINED = "quarantined";
+    private static final String UNCHECKED_LEVEL = "uncheckedLevel";
 
     private final Incarnation own;
     private final String ownText;
@@ -36,10 +37,16 @@ public final class Incarnations {
     private final SortedMap<String, String> known;
 
     private final boolean quarantined;
+    private final int uncheckedLevel;
 
     private Incarnations(
-            Incarnation own, List<Incarnation> past, SortedMap<String, String> known, boolean quarantined) {
+            Incarnation own,
+            List<Incarnation> past,
+            SortedMap<String, String> known,
+            boolean quarantined,
+            int uncheckedLevel) {
         this.quarantined = quarantined;
+        this.uncheckedLevel = uncheckedLevel;
         this.own = own;
         this.past = List.copyOf(past);
         this.ownText = own.toString();
@@ -48,7 +55,7 @@ public final class Incarnations {
 
     /** The history of a node that knows no other node. */
     public static Incarnations of(Incarnation own) {
-        return new Incarnations(own, List.of(), new TreeMap<>(), false);
+        return new Incarnations(own, List.of(), new TreeMap<>(), false, 0);
     }
 
     public Incarnation own() {
@@ -85,7 +92,7 @@ public final class Incarnations {
         List<Incarnation> before = new ArrayList<>(past.size() + 1);
         before.add(own);
         before.addAll(past.subList(0, Math.min(past.size(), PAST - 1)));
-        return new Incarnations(own.startedAgain(entropy), before, known, quarantined);
+        return new Incarnations(own.startedAgain(entropy), before, known, quarantined, uncheckedLevel);
     }
 
     /**
@@ -93,7 +100,7 @@ public final class Incarnations {
      * data.
      */
     public Incarnations renewed(Incarnation remembered, Entropy entropy) {
-        return new Incarnations(own.renewedAfter(remembered, entropy), List.of(), known, quarantined);
+        return new Incarnations(own.renewedAfter(remembered, entropy), List.of(), known, quarantined, uncheckedLevel);
     }
 
     /**
@@ -101,7 +108,7 @@ public final class Incarnations {
      * {@linkplain #isBehind behind}.
      */
     public Incarnations advanced() {
-        return new Incarnations(own.advanced(), past, known, quarantined);
+        return new Incarnations(own.advanced(), past, known, quarantined, uncheckedLevel);
     }
 
     /**
@@ -112,7 +119,19 @@ public final class Incarnations {
     }
 
     public Incarnations withQuarantine(boolean on) {
-        return new Incarnations(own, past, known, on);
+        return new Incarnations(own, past, known, on, uncheckedLevel);
+    }
+
+    /**
+     * The level that the files used before they rose to level 7 or higher, if they may have been old at the time and have
+     * not been checked since; otherwise 0.
+     */
+    public int uncheckedLevel() {
+        return uncheckedLevel;
+    }
+
+    public Incarnations withUncheckedLevel(int level) {
+        return new Incarnations(own, past, known, quarantined, level);
     }
 
     /**
@@ -145,7 +164,7 @@ public final class Incarnations {
         }
         SortedMap<String, String> more = new TreeMap<>(known);
         more.put(node, incarnation.toString());
-        return new Incarnations(own, past, more, quarantined);
+        return new Incarnations(own, past, more, quarantined, uncheckedLevel);
     }
 
     /**
@@ -163,6 +182,9 @@ public final class Incarnations {
         return JsonBytes.sealed(json -> {
             if (quarantined) {
                 json.writeBooleanField(QUARANTINED, true);
+            }
+            if (uncheckedLevel != 0) {
+                json.writeNumberField(UNCHECKED_LEVEL, uncheckedLevel);
             }
             json.writeStringField("own", ownText);
             json.writeArrayFieldStart("past");
@@ -190,6 +212,12 @@ public final class Incarnations {
                 StrictJson.expect(json.nextToken(), JsonToken.VALUE_TRUE);
                 json.nextToken();
             }
+            int uncheckedLevel = 0;
+            if (UNCHECKED_LEVEL.equals(json.currentName())) {
+                StrictJson.expect(json.nextToken(), JsonToken.VALUE_NUMBER_INT);
+                uncheckedLevel = json.getIntValue();
+                json.nextToken();
+            }
             if (!"own".equals(json.currentName())) {
                 throw new IllegalArgumentException("the field \"own\" is missing");
             }
@@ -211,7 +239,7 @@ public final class Incarnations {
                 known.put(node, Incarnation.parse(json.getText()).toString());
             }
             StrictJson.end(json);
-            return new Incarnations(own, past, known, quarantined);
+            return new Incarnations(own, past, known, quarantined, uncheckedLevel);
         });
     }
 
@@ -221,12 +249,13 @@ public final class Incarnations {
                 && own.equals(other.own)
                 && past.equals(other.past)
                 && known.equals(other.known)
-                && quarantined == other.quarantined;
+                && quarantined == other.quarantined
+                && uncheckedLevel == other.uncheckedLevel;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(own, past, known, quarantined);
+        return Objects.hash(own, past, known, quarantined, uncheckedLevel);
     }
 
     @Override

@@ -85,6 +85,18 @@ class IncarnationsTest {
                 .hasSameHashCodeAs(incarnations);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unchecked_level_outlasts_a_restart_and_a_renewal(boolean isQuarantined) throws MalformedRecordException {
+        Incarnations noted = first.withUncheckedLevel(6).withQuarantine(isQuarantined);
+
+        Incarnations read = Incarnations.fromJson(noted.toJson());
+
+        assertThat(read).isEqualTo(noted).isNotEqualTo(noted.withUncheckedLevel(0));
+        assertThat(read.startedAgain(entropy).renewed(first.own(), entropy).uncheckedLevel())
+                .isEqualTo(6);
+    }
+
     @Test
     void damaged_json_is_refused_wherever_a_byte_is_wrong() {
         byte[] line = first.heard("node2", Incarnation.first(entropy)).toJson();

@@ -375,6 +375,15 @@ final class PurgeMutants {
             Mutant.of("old-files-checked-one-by-one", "The check of old files asks about every value.")
                     .in("replication/quarantine/Quarantine.java", "trustsDigests && keys", "false && keys")
                     .caughtByTest(LARGE_FILES + "check_asks_only_about_records_that_differ", ONLY_WORK),
+            Mutant.of("level-of-old-files-forgotten", "After a restart, files of level 6 are checked by digests.")
+                    .in(
+                            "replication/members/IncarnationMonitor.java",
+                            "withUncheckedLevel(present)",
+                            "withUncheckedLevel(0)")
+                    .caughtByTest(
+                            LARGE_FILES
+                                    + "files_of_level_6_are_checked_one_by_one_although_the_level_rose_before_a_restart",
+                            "another replica must hold a tombstone that 0.5.0 has left"),
             Mutant.of("old-files-differences-unchecked", "The check of old files skips the records that differ.")
                     .in(SEARCH, "succeededFuture(keysOf(found))", "succeededFuture(Optional.empty())")
                     .caughtByTest(

@@ -226,6 +226,26 @@ public final class IncarnationMonitor implements TopologyListener {
             listIsLater = true;
             unsaved = true;
         }
+        return requireSaved();
+    }
+
+    /**
+     * Completes when the disk may say that this node uses the next level. The check of old files goes by the level that they
+     * used, which a later start could not tell otherwise. The data directory already requires the next level, so no build
+     * below level 7 reads the note.
+     */
+    Future<Void> beforeUsing(int present, int next) {
+        if (isConfirmed() || next < Level.INDEPENDENT_RANGES.number()) {
+            return Future.succeededFuture();
+        }
+        if (incarnations.uncheckedLevel() == 0) {
+            incarnations = incarnations.withUncheckedLevel(present);
+            unsaved = true;
+        }
+        return requireSaved();
+    }
+
+    private Future<Void> requireSaved() {
         return flush().compose(
                         done -> saveFailure == null ? Future.succeededFuture() : Future.failedFuture(saveFailure));
     }
@@ -511,6 +531,9 @@ public final class IncarnationMonitor implements TopologyListener {
      */
     private void save(Promise<Void> promise) {
         saving = true;
+        if (isConfirmed()) {
+            incarnations = incarnations.withUncheckedLevel(0);
+        }
         Incarnations changed = (advanceDue ? incarnations.advanced() : incarnations)
                 .withQuarantine(incarnations.isQuarantined() || listIsLater);
         advanceDue = false;

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * Raises the level of the formats that this node writes and speaks, in step with all other members; see {@link Levels}.
@@ -35,6 +36,7 @@ public final class LevelMonitor implements TopologyListener {
     private volatile Levels levels;
 
     private int foundingLevel = Level.RELEASED.number();
+    private IntFunction<Future<Void>> beforeUsing = level -> Future.succeededFuture();
     private boolean busy;
 
     /** Persists and publishes the levels. */
@@ -69,6 +71,11 @@ public final class LevelMonitor implements TopologyListener {
     public void foundedAt(int level) {
         foundingLevel = level;
         advance();
+    }
+
+    /** Sets a step that must succeed before the disk says that this node uses the given level. */
+    void beforeUsing(IntFunction<Future<Void>> step) {
+        beforeUsing = step;
     }
 
     /** The current levels. Callable from any thread. */
@@ -205,7 +212,8 @@ public final class LevelMonitor implements TopologyListener {
         if (due > levels.own().requires()) {
             step(ports.raise(due), levels.requiring(due), () -> {});
         } else if (usable > levels.own().uses()) {
-            step(ports.save(levels.using(usable)), levels.using(usable), () -> ports.risen(usable));
+            Levels next = levels.using(usable);
+            step(beforeUsing.apply(usable).compose(ready -> ports.save(next)), next, () -> ports.risen(usable));
         }
     }
 

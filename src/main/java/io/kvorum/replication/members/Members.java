@@ -70,6 +70,10 @@ public final class Members implements Subsystem {
                 self, start.topology(), start.incarnations(), start.quorum(), ports, entropy, readGate, ports::behind);
         membership = new Membership(start.topology(), start.quorum(), vnodes, this::save);
         levels = new LevelMonitor(start.topology(), start.levels(), ports);
+        if (!startedEmpty()) {
+            levels.beforeUsing(
+                    next -> incarnationMonitor.beforeUsing(levels.levels().own().uses(), next));
+        }
         clocks = new ClockMonitor(self, clock, start.topology(), ports);
         local = new LocalMember(member, () -> ports.attributes(levels.levels()), membership);
         startup = new StartupGate(ports::pingAll, incarnationMonitor, ports::renewActor);

@@ -53,7 +53,7 @@ final class CleanupComparison {
      * Prepares a comparison of these ranges.
      *
      * @param keys about how many keys this node has in all
-     * @param advanced called after each step, and completes when the next may follow
+     * @param advanced called during and after each step, and completes when the next may follow
      */
     CleanupComparison(
             ReplicationPorts ports,
@@ -127,10 +127,17 @@ final class CleanupComparison {
 
     private void search(String node, KeyRanges ranges, int attempt) {
         if (ports.replicas().isUp(node)) {
-            search = new Differences(host.digests(), node, ranges, Differences.Side.OWN);
+            search = new Differences(
+                    host.digests().reportingPolls(this::polled), node, ranges, Differences.Side.OWN_SUBSET);
             step(node, ranges, attempt);
         } else {
             failed(node, ranges, attempt);
+        }
+    }
+
+    private void polled() {
+        if (!stopped && !ended.future().isComplete()) {
+            advanced.get();
         }
     }
 

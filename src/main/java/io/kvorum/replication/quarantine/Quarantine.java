@@ -97,7 +97,13 @@ final class Quarantine implements PacedWalk.Visitor {
         this.host = host;
         this.members = host.members();
         this.statuses = statuses;
-        this.trustsDigests = members.levels().levels().own().requires() >= Level.INDEPENDENT_RANGES.number();
+        this.trustsDigests = levelOfFiles(members) >= Level.INDEPENDENT_RANGES.number();
+    }
+
+    /** The level may have risen during an earlier start on these files. */
+    private static int levelOfFiles(Members members) {
+        int unchecked = members.incarnationMonitor().incarnations().uncheckedLevel();
+        return unchecked == 0 ? members.levels().levels().own().uses() : unchecked;
     }
 
     void start() {
@@ -192,7 +198,8 @@ final class Quarantine implements PacedWalk.Visitor {
     private void checkStore(int liveKeys) {
         keys = liveKeys;
         if (trustsDigests && keys >= settings.busy().sections()) {
-            search = new QuarantineSearch(settings.self(), ports, host, statuses, ring);
+            search = new QuarantineSearch(
+                    settings.self(), ports, host, statuses, ring, () -> task.advanced(search.share(), 0));
             scanNextPart();
         } else {
             scan(key -> true);

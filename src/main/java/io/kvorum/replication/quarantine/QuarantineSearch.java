@@ -39,6 +39,7 @@ final class QuarantineSearch {
     private final OldFiles.Host host;
     private final PurgeStatuses statuses;
     private final Ring ring;
+    private final Differences.Ports digests;
     /** For each other replica, the occupied ranges that have yet to be compared with it. */
     private final Map<String, KeyRanges> left = new TreeMap<>();
 
@@ -58,12 +59,24 @@ final class QuarantineSearch {
     /** The search at one start of one replica. */
     private record Turn(Member replica, Incarnation incarnation, Differences search) {}
 
-    QuarantineSearch(String self, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses, Ring ring) {
+    /** @param advanced called while a step makes progress, but not after {@link #stop} */
+    QuarantineSearch(
+            String self,
+            ReplicationPorts ports,
+            OldFiles.Host host,
+            PurgeStatuses statuses,
+            Ring ring,
+            Runnable advanced) {
         this.self = self;
         this.ports = ports;
         this.host = host;
         this.statuses = statuses;
         this.ring = ring;
+        this.digests = host.digests().reportingPolls(() -> {
+            if (!stopped) {
+                advanced.run();
+            }
+        });
     }
 
     /** Whether the part that was returned last ends the search. */
@@ -91,7 +104,7 @@ final class QuarantineSearch {
     /** Yields the keys of the next part; empty if a step has found none. Fails only if this node's storage does. */
     Future<Optional<Predicate<String>>> next() {
         if (uncompared == null) {
-            return OccupiedRanges.find(host.digests(), KeyRanges.ALL).compose(this::begin);
+            return OccupiedRanges.find(digests, KeyRanges.ALL).compose(this::begin);
         }
         return turn == null ? statuses.ofOthers().compose(this::nextTurn) : step();
     }
@@ -126,7 +139,7 @@ final class QuarantineSearch {
         turn = new Turn(
                 host.members().membership().topology().lastKnown(id).orElseThrow(),
                 incarnationOf(id).orElseThrow(),
-                new Differences(host.digests(), id, left.get(id), Differences.Side.OWN));
+                new Differences(digests, id, left.get(id), Differences.Side.OWN));
         return step();
     }
 

@@ -31,6 +31,8 @@ public final class Differences {
     public enum Side {
         /** This node's records that the other node may lack. */
         OWN,
+        /** The same, where the other node may hold many more records, as after this node has removed some of its own. */
+        OWN_SUBSET,
         /** The other node's records that this node may lack. */
         OTHER
     }
@@ -41,7 +43,28 @@ public final class Differences {
      * @param minSections this node's records are narrowed down only if it has some in this many sections
      */
     public record Ports(
-            String self, DigestSource sections, BucketDigests.Source buckets, Scheduler scheduler, int minSections) {}
+            String self, DigestSource sections, BucketDigests.Source buckets, Scheduler scheduler, int minSections) {
+        /**
+         * These ports, which also report each response that says that a node is still computing digests. In a large store,
+         * one step of a search can take longer than a task may go without progress.
+         */
+        public Ports reportingPolls(Runnable advanced) {
+            DigestSource polledSections =
+                    (node, asked) -> sections.digests(node, asked).onSuccess(digests -> {
+                        if (digests == null) {
+                            advanced.run();
+                        }
+                    });
+            BucketDigests.Source polledBuckets =
+                    (node, request) -> buckets.ask(node, request).onSuccess(scan -> {
+                        // A search that keeps failing begins scans too, but does not continue them.
+                        if (request.buckets() == null && scan.digests() == null) {
+                            advanced.run();
+                        }
+                    });
+            return new Ports(self, polledSections, polledBuckets, scheduler, minSections);
+        }
+    }
 
     /** Prepares a search without sending anything. */
     public Differences(Ports ports, String other, KeyRanges ranges, Side side) {

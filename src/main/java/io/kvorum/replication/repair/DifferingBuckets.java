@@ -23,7 +23,7 @@ final class DifferingBuckets {
     private static final int MAX_FAN_OUT = 256;
     /** With so few records in an occupied bucket, another level saves less than it costs. */
     private static final double FEW_RECORDS = 1.5;
-    /** The same for records that are to be transferred, where each surplus one is sent rather than just compared. */
+    /** The same for records that are transferred or handed over, where each surplus one costs more than a comparison. */
     private static final double FEW_TO_TRANSFER = 1.1;
 
     private final String other;
@@ -93,7 +93,7 @@ final class DifferingBuckets {
         }
         Buckets batch = pending.removeFirst();
         return Future.succeededFuture(
-                side == Differences.Side.OWN ? differing(batch, own, others) : differing(batch, others, own));
+                side == Differences.Side.OTHER ? differing(batch, others, own) : differing(batch, own, others));
     }
 
     /**
@@ -101,6 +101,7 @@ final class DifferingBuckets {
      * hold too many. Records that only the counterpart has do not count.
      */
     private KeyRanges differing(Buckets batch, BucketDigests holder, BucketDigests counterpart) {
+        // Records that only the counterpart has make a bucket differ too, until they are in buckets of their own.
         boolean isNarrow = batch.width() == 1
                 || (side == Differences.Side.OWN
                         ? hasAtMost(FEW_RECORDS, holder)

@@ -69,7 +69,7 @@ final class DifferencePull {
         this.offer = offer;
         this.progress = wanted.progress();
         this.ports = ports;
-        this.digests = ports.digests().apply(source);
+        this.digests = ports.digests().apply(source).reportingPolls(() -> progress.advanced(0));
         this.whenReceived = whenReceived;
     }
 

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class DifferingBucketsTest {
     private KeyRanges sections;
     private int begun;
     private int cuts;
+    private int reports;
 
     private void miss(int writes, int keys) {
         distance = KeyHash.POSITIONS / keys;
@@ -70,8 +72,13 @@ class DifferingBucketsTest {
     }
 
     private Future<KeyRanges> narrowed(BucketDigests.Source nodes) {
-        Differences.Ports ports = new Differences.Ports("self", null, nodes, time.scheduler(), 0);
-        Future<KeyRanges> found = rest(new DifferingBuckets(ports, "other", Differences.Side.OWN, sections));
+        return narrowed(nodes, Differences.Side.OWN);
+    }
+
+    private Future<KeyRanges> narrowed(BucketDigests.Source nodes, Differences.Side side) {
+        Differences.Ports ports =
+                new Differences.Ports("self", null, nodes, time.scheduler(), 0).reportingPolls(() -> reports++);
+        Future<KeyRanges> found = rest(new DifferingBuckets(ports, "other", side, sections));
         time.advance(60_000);
         return found;
     }
@@ -110,6 +117,43 @@ class DifferingBucketsTest {
         cuts = Integer.MAX_VALUE;
         assertThat(narrowed(this::answer).failed()).isTrue();
         assertThat(time.timers()).isZero();
+    }
+
+    /** As after an interrupted cleanup, this node has one in 16 of the other node's records, and one of its own. */
+    @Test
+    void records_that_only_the_other_node_has_do_not_make_those_of_a_subset_differ() {
+        sections = KeyRanges.parse("0-" + (1 << 20));
+        long onlyOwn = 1_000;
+        BucketDigests.Source nodes = (node, request) -> {
+            boolean isOwn = node.equals("self");
+            Buckets buckets = request.buckets();
+            long[] held = LongStream.concat(
+                            LongStream.iterate(0, at -> at < 1 << 20, at -> at + (isOwn ? 1_024 : 64)),
+                            isOwn ? LongStream.of(onlyOwn) : LongStream.empty())
+                    .filter(buckets.ranges()::contains)
+                    .toArray();
+            long[] digests = new long[buckets.count()];
+            Arrays.stream(held).forEach(at -> digests[buckets.at(at)] += at + 1);
+            return Future.succeededFuture(new BucketDigests(1, held.length, digests));
+        };
+
+        KeyRanges found = narrowed(nodes, Differences.Side.OWN_SUBSET).result();
+
+        distance = 1_024;
+        assertThat(found.contains(onlyOwn)).isTrue();
+        assertThat(keysIn(found)).isZero();
+    }
+
+    @Test
+    void continued_scans_count_as_progress_but_scans_that_only_begin_do_not() {
+        miss(10, 1_000_000);
+        cuts = Integer.MAX_VALUE;
+        narrowed(this::answer);
+        assertThat(reports).isZero();
+
+        narrowed((node, request) -> Future.succeededFuture(new BucketDigests(1, 0, null)));
+
+        assertThat(reports).isGreaterThan(100);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.repair.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.ring.Placement;
@@ -50,6 +51,8 @@ class RangeTransferTest {
     private Future<Void> merging = Future.succeededFuture();
     private Future<Void> saving = Future.succeededFuture();
     private Future<Void> inheriting = Future.succeededFuture();
+    private final Differences.Ports stillComputing =
+            new Differences.Ports("node4", (node, buckets) -> Future.succeededFuture(), null, time.scheduler(), 0);
     private Retention retention = Retention.FOR_EVER;
     private int renewals;
 
@@ -121,9 +124,7 @@ class RangeTransferTest {
                         time.scheduler(),
                         new Backoff(100, 400, () -> 0),
                         new Events(),
-                        source -> {
-                            throw new AssertionError("No source makes an offer");
-                        },
+                        source -> stillComputing,
                         new CopyPositionsFile(
                                 CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
                         tasks));
@@ -169,6 +170,16 @@ class RangeTransferTest {
         assertThat(merged).containsExactly(RECORD);
         assertThat(saved).containsExactly(four);
         assertThat(events).endsWith("finished 1");
+    }
+
+    @Test
+    void transfer_makes_progress_while_digests_are_computed() {
+        joining();
+
+        call("node1").promise().complete(TransferPage.of(new TransferOffer("a", State.RECEIVING, 5_000, true)));
+        time.advance(1_100);
+
+        assertThat(tasks.all.get(0).shares).hasSizeGreaterThan(1);
     }
 
     @Test

@@ -3,9 +3,12 @@ package io.kvorum.sim.expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.protocol.InternalHeaders;
+import io.kvorum.replication.members.Members;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.storage.EngineType;
+import io.kvorum.version.Level;
 import io.kvorum.version.Record;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +28,11 @@ class LargeOldFilesTest {
     private List<String> purged;
 
     private void purgeAfterCopying(EngineType engine, int nodes) {
-        store = new LargeStore(engine, nodes, 0);
+        purgeAfterCopying(new LargeStore(engine, nodes, 0));
+    }
+
+    private void purgeAfterCopying(LargeStore filled) {
+        store = filled;
         script = store.script;
         script.pass(4);
         filesOfFirst = script.a.backup();
@@ -45,13 +52,11 @@ class LargeOldFilesTest {
     }
 
     private static boolean isChecking(SimNode node) {
-        return node.isUp()
-                && node.process()
-                        .coordinator()
-                        .members()
-                        .incarnationMonitor()
-                        .incarnations()
-                        .isQuarantined();
+        return node.isUp() && members(node).incarnationMonitor().incarnations().isQuarantined();
+    }
+
+    private static Members members(SimNode node) {
+        return node.process().coordinator().members();
     }
 
     /** Yields how often the check named a key. */
@@ -115,6 +120,38 @@ class LargeOldFilesTest {
         awaitCheck(script.b);
 
         requirePurgedStayAway();
+    }
+
+    @Test
+    void files_of_level_6_are_checked_one_by_one_although_the_level_rose_before_a_restart() {
+        purgeAfterCopying(new LargeStore(EngineType.MEMORY, 3, 0, "{'cluster':{'maxLevel':6}}"));
+        for (SimNode node : List.of(script.a, script.b, script.c)) {
+            node.kill();
+            node.configure(node.config().with(new JsonObject("{\"cluster\":{\"maxLevel\":7}}")));
+            script.start(node);
+        }
+        script.within(
+                150, "the purge of replayed tombstones", () -> purged.stream().allMatch(script::isPurged));
+        store.drops =
+                (from, call, send) -> from.equals(script.b.id()) && call.path().matches("/internal/(transfer|fetch).*");
+        startOn(script.b, filesOfSecond);
+        script.pass(3);
+        assertThat(script.b).matches(LargeOldFilesTest::isChecking);
+        assertThat(members(script.b).levels().isReached(Level.INDEPENDENT_RANGES))
+                .isTrue();
+        List<Record> unmarkedTombstones = purged.stream()
+                .map(key -> Record.of(key, script.b.state(key).withoutValues(any -> true)))
+                .toList();
+        List.of(script.a, script.c).forEach(node -> store.plant(node, unmarkedTombstones));
+
+        script.b.losePower();
+        store.drops = (from, call, send) -> call.path().startsWith("/internal/transfer");
+        script.b.start();
+        awaitCheck(script.b);
+
+        requirePurgedStayAway();
+        assertThat(members(script.b).incarnationMonitor().incarnations().uncheckedLevel())
+                .isZero();
     }
 
     @Test

@@ -32,7 +32,12 @@ final class LargeStore {
     private final Map<String, Integer> mentions = new HashMap<>();
 
     LargeStore(EngineType engine, int founders, int spare) {
-        script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, founders, spare, "{}", cluster -> {
+        this(engine, founders, spare, "{}");
+    }
+
+    /** @param settings as for {@link PurgeScript} */
+    LargeStore(EngineType engine, int founders, int spare, String settings) {
+        script = new PurgeScript(engine, Tuning.AMPLE_MEMORY, founders, spare, settings, cluster -> {
             int diskPercent = engine == EngineType.DISK ? 100 : 0;
             ScanLimits scans = new ScanLimits(PAGE_RECORDS, ScanLimits.DEFAULT.digestSlices());
             cluster.tune(new Tuning(BusyThresholds.DEFAULT, 0, Tuning.AMPLE_MEMORY, diskPercent, scans));

@@ -1,0 +1,30 @@
+package io.kvorum.replication.quarantine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.replication.repair.Differences;
+import io.kvorum.testing.VirtualTime;
+import io.vertx.core.Future;
+import org.junit.jupiter.api.Test;
+
+class QuarantineSearchTest {
+    private final VirtualTime time = new VirtualTime();
+    private int reports;
+
+    @Test
+    void search_makes_progress_while_digests_are_computed_until_it_is_stopped() {
+        Differences.Ports computing =
+                new Differences.Ports("node1", (node, buckets) -> Future.succeededFuture(), null, time.scheduler(), 0);
+        OldFiles.Host host = new OldFiles.Host(null, null, null, null, null, computing, null);
+        QuarantineSearch search = new QuarantineSearch("node1", null, host, null, null, () -> reports++);
+
+        search.next();
+        time.advance(100);
+        assertThat(reports).isGreaterThan(1);
+
+        search.stop();
+        reports = 0;
+        time.advance(100);
+        assertThat(reports).isZero();
+    }
+}
