@@ -14,6 +14,7 @@ import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.ring.Buckets;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Expired;
@@ -278,7 +279,8 @@ public sealed interface StorageMessages {
             implements StorageMessages, AboutKey<Boolean> {}
 
     /** Begins the removal of many records that other nodes keep; see {@link BulkRemoval#begin}. */
-    public record BeginBulkRemoval(BooleanSupplier isAllowed) implements StorageMessages, AboutNode<Long> {}
+    public record BeginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed)
+            implements StorageMessages, AboutNode<Long> {}
 
     /** Takes the next step of that removal. */
     public record RemoveNext(BulkRemoval.Request request) implements StorageMessages, AboutNode<BulkRemoval.Step> {}

@@ -224,6 +224,19 @@ final class MoveMutants {
                     .caughtByTest(
                             REBOOTS + "move_outlasts_a_power_loss_of_all_nodes_that_return_at_different_times",
                             "all nodes must stop at once"),
+            Mutant.of("crash-loop-holds-a-move", "One response makes a move forget a node's downtime.")
+                    .in(
+                            OUTAGES,
+                            "nowNanos - node.lastNanos() >= UNTIL_RECOVERED.toNanos()",
+                            "node.lastNanos() < nowNanos")
+                    .caughtByTest("replication.moves.OutagesTest", "a node must crash again and again for 15 minutes"),
+            Mutant.of(
+                            "new-address-counts-as-join",
+                            "After a change of address, a source says that it never received a move's keys.")
+                    .in("replication/transfer/SkippedEpochs.java", "MemberEntry::joinedAt", "MemberEntry::changedAt")
+                    .caughtByTest(
+                            REBOOTS + "source_that_restarts_after_a_leave_and_a_change_of_address_still_delivers",
+                            "a member must have left while another was dead"),
             Mutant.of("join-calls-a-move-off", "A node that asks to join during a move becomes a member at once.")
                     .in(MOVES, "allowsAbsence() && membership.layout().isMoving()", "false")
                     .caughtByTest(
@@ -275,6 +288,14 @@ final class MoveMutants {
                     .caughtByTest(
                             RECORDS + "newcomer_of_a_move_that_was_called_off_brings_no_purged_key_back",
                             "a purge must come between two moves"),
+            Mutant.of(
+                            "reset-removes-from-a-member",
+                            "A removal that has waited for the disk lands after the node has become a member.")
+                    .in(
+                            "replication/moves/JoinerReset.java",
+                            "ports.remove(held, isOutsider)",
+                            "ports.remove(held, () -> true)")
+                    .caughtByTest("replication.moves.JoinerResetTest", "the list must change during one read"),
             Mutant.of("reset-is-not-durable", "A crash brings back the records that a joining node has dropped.")
                     .in("replication/moves/JoinerReset.java", "ports.persistRemovals()", "Future.succeededFuture()")
                     .caughtByTest(

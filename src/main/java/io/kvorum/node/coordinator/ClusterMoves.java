@@ -25,6 +25,7 @@ import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
@@ -167,13 +168,13 @@ final class ClusterMoves implements MovePorts, TopologyListener {
     }
 
     @Override
-    public Future<?> remove(Replicas.Held held) {
-        return storage.purgeExpired(held);
+    public Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed) {
+        return storage.remove(held, isAllowed);
     }
 
     @Override
-    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
-        return storage.beginBulkRemoval(isAllowed);
+    public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed) {
+        return storage.beginBulkRemoval(ranges, isAllowed);
     }
 
     @Override

@@ -424,8 +424,8 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     @Override
-    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
-        return ask(new StorageMessages.BeginBulkRemoval(isAllowed));
+    public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed) {
+        return ask(new StorageMessages.BeginBulkRemoval(ranges, isAllowed));
     }
 
     @Override

@@ -218,7 +218,9 @@ public final class StorageService {
                 })
                 .on(StorageMessages.ScanBuckets.class, scan -> digestScans.next(scan.request()))
                 .on(StorageMessages.Remove.class, this::remove)
-                .on(StorageMessages.BeginBulkRemoval.class, begin -> bulkRemoval.begin(begin.isAllowed()))
+                .on(
+                        StorageMessages.BeginBulkRemoval.class,
+                        begin -> bulkRemoval.begin(begin.ranges(), begin.isAllowed()))
                 .on(StorageMessages.RemoveNext.class, next -> bulk.run(() -> bulkRemoval.next(next.request())))
                 .on(
                         StorageMessages.PurgeExpired.class,

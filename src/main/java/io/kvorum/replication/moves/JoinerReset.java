@@ -92,10 +92,12 @@ final class JoinerReset {
                 .onComplete(this::walked, this::failed);
     }
 
+    /** A removal may wait for the disk, while the node becomes a member and its transfer skips the record as present. */
     private Future<?> remove(List<Replicas.Held> records) {
         removed += records.size();
         isUnsaved |= !records.isEmpty();
-        return Future.all(records.stream().map(ports::remove).toList());
+        return Future.all(
+                records.stream().map(held -> ports.remove(held, isOutsider)).toList());
     }
 
     /**
@@ -104,7 +106,7 @@ final class JoinerReset {
      */
     private void walked(RecordWalk.Page page) {
         if (page.cursor() != null && !page.records().isEmpty()) {
-            ports.beginBulkRemoval(isOutsider).onComplete(this::beginBulk, this::failed);
+            ports.beginBulkRemoval(KeyRanges.ALL, isOutsider).onComplete(this::beginBulk, this::failed);
         } else if (page.cursor() != null) {
             walk(page.cursor());
         } else if (isUnsaved) {

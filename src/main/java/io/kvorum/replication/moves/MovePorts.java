@@ -5,6 +5,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 
@@ -24,11 +25,11 @@ public interface MovePorts {
     /** Scans this node's records, a page at a time. */
     Future<RecordWalk.Page> walk(String cursor);
 
-    /** Removes a record unless it has changed. */
-    Future<?> remove(Replicas.Held held);
+    /** Removes a record unless it has changed, or the store's thread finds that this is no longer allowed. */
+    Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed);
 
     /** See {@link BulkRemoval#begin}. */
-    Future<Long> beginBulkRemoval(BooleanSupplier isAllowed);
+    Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed);
 
     /** See {@link BulkRemoval#next}. */
     Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request);

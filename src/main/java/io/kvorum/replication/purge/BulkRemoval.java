@@ -1,6 +1,7 @@
 package io.kvorum.replication.purge;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.Invariant;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.Replicas;
 import io.kvorum.ring.KeyHash;
@@ -27,8 +28,8 @@ import java.util.function.Predicate;
  * thread.
  */
 public final class BulkRemoval {
-    /** The size of the Bloom filter of changed keys. Few keys change, because this node no longer replicates them. */
-    private static final int CHANGED_BITS = 1 << 22;
+    /** The size of the Bloom filter of changed keys. It covers only ranges that this node has lost, where few keys change. */
+    static final int CHANGED_BITS = 1 << 22;
 
     /** A scan in key order reads the whole table, which beats a lookup of each record if one in so many is wanted. */
     private static final int SCANNED_PER_LOOKUP = 16;
@@ -46,7 +47,7 @@ public final class BulkRemoval {
      * A request for the next step. The store's thread calls its functions.
      *
      * @param number from {@link #begin}
-     * @param ranges the keys to visit; the same in each request
+     * @param ranges the keys to visit, within the ranges of {@link #begin}; the same in each request
      * @param isConfirmed whether every replica held this node's records at a ring position, at some time since
      *     {@link #begin}
      * @param isKept selects the records that must stay for now, whoever else holds them
@@ -82,10 +83,11 @@ public final class BulkRemoval {
      * Begins a removal, which replaces any earlier one, and yields its number. The caller compares digests only after
      * this call, because a record that changes from now on is exempt.
      *
+     * @param ranges the keys that may be removed
      * @param isAllowed the removal ends as soon as this is false
      */
-    public Future<Long> begin(BooleanSupplier isAllowed) {
-        current = new Run(isAllowed);
+    public Future<Long> begin(KeyRanges ranges, BooleanSupplier isAllowed) {
+        current = new Run(ranges, isAllowed);
         return Future.succeededFuture(current.number);
     }
 
@@ -94,7 +96,7 @@ public final class BulkRemoval {
             current = null;
         }
         if (current != null) {
-            records.forEach(record -> current.changed.set(bitOf(KeyHash.hash(record.key()))));
+            records.forEach(record -> current.noteChange(KeyHash.hash(record.key())));
         }
     }
 
@@ -110,6 +112,10 @@ public final class BulkRemoval {
     public Future<Step> next(Request request) {
         Run run = run(request);
         if (run.counting == null) {
+            Invariant.check(
+                    request.ranges().minus(run.watched).isEmpty(),
+                    "a removal stays within its ranges",
+                    request.ranges());
             run.counting = engine.store().walk(inRingOrder(request.ranges()));
         }
         Consumer<Runnable> prefetch = run.visiting == null ? run.counting::prefetchHashes : run.visiting::prefetch;
@@ -138,6 +144,7 @@ public final class BulkRemoval {
 
     private final class Run {
         private final long number = ++lastNumber;
+        private final KeyRanges watched;
         private final BooleanSupplier isAllowed;
         private final BitSet changed = new BitSet();
         /** Null before the first step. */
@@ -148,8 +155,15 @@ public final class BulkRemoval {
         private long left;
         private long confirmedLeft;
 
-        Run(BooleanSupplier isAllowed) {
+        Run(KeyRanges watched, BooleanSupplier isAllowed) {
+            this.watched = watched;
             this.isAllowed = isAllowed;
+        }
+
+        void noteChange(long position) {
+            if (watched.contains(position)) {
+                changed.set(bitOf(position));
+            }
         }
 
         Step step(Request request) {

@@ -126,7 +126,7 @@ final class CleanupPass implements PacedWalk.Visitor {
         }
         comparison = new CleanupComparison(ports, host, by.ring(), occupied, keys, () -> progress.advanced(0, 0));
         return host.storage()
-                .beginBulkRemoval(this::isAllowed)
+                .beginBulkRemoval(lost, this::isAllowed)
                 .compose(number -> comparison.start(doubtful).compose(compared -> {
                     postponed = occupied.minus(comparison.compared());
                     if (comparison.compared().isEmpty()) {

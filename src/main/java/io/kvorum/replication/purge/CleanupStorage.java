@@ -2,6 +2,7 @@ package io.kvorum.replication.purge;
 
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -22,7 +23,7 @@ public interface CleanupStorage {
     Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed);
 
     /** See {@link BulkRemoval#begin}. */
-    Future<Long> beginBulkRemoval(BooleanSupplier isAllowed);
+    Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed);
 
     /** See {@link BulkRemoval#next}. */
     Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request);

@@ -12,6 +12,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
@@ -84,12 +85,12 @@ class CapacityTest implements MovePorts {
     }
 
     @Override
-    public Future<?> remove(Replicas.Held held) {
+    public Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed) {
         throw new AssertionError("A capacity check removes no records");
     }
 
     @Override
-    public Future<Long> beginBulkRemoval(BooleanSupplier isAllowed) {
+    public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed) {
         throw new AssertionError("A capacity check removes no records");
     }
 

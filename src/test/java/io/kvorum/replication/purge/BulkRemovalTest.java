@@ -42,8 +42,10 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +94,7 @@ class BulkRemovalTest {
     }
 
     private void begin() {
-        number = ask(new BeginBulkRemoval(() -> isAllowed));
+        number = ask(new BeginBulkRemoval(lost, () -> isAllowed));
     }
 
     private <A> A await(Future<A> answer) {
@@ -209,6 +211,36 @@ class BulkRemovalTest {
     }
 
     @Test
+    void writes_of_keys_that_the_node_still_replicates_exempt_no_record() {
+        open("memory");
+        Set<Long> bits = leftovers().stream().map(record -> bitOf(record.key())).collect(Collectors.toSet());
+        String colliding = IntStream.range(0, 1_000_000)
+                .mapToObj(i -> "own" + i)
+                .filter(key -> !lost.contains(key) && bits.contains(bitOf(key)))
+                .findFirst()
+                .orElseThrow();
+        ask(new Receive(List.of(Versions.first(colliding, "late@a", now(), "v"))));
+
+        finish();
+
+        assertThat(returned).isEmpty();
+        assertThat(leftoversHeld()).isEmpty();
+    }
+
+    private static long bitOf(String key) {
+        return KeyHash.hash(key) % BulkRemoval.CHANGED_BITS;
+    }
+
+    @Test
+    void removal_takes_no_step_in_ranges_whose_changes_it_has_not_noted() {
+        open("memory");
+
+        lost = KeyRanges.ALL;
+
+        assertThat(step().cause()).hasMessageContaining("stays within its ranges");
+    }
+
+    @Test
     void records_that_digests_cannot_vouch_for_are_returned() {
         open("memory");
         lost = KeyRanges.ALL;
@@ -251,7 +283,7 @@ class BulkRemovalTest {
     void removal_that_was_replaced_takes_no_step() {
         open("memory");
 
-        ask(new BeginBulkRemoval(() -> true));
+        ask(new BeginBulkRemoval(lost, () -> true));
 
         assertThat(step().cause()).hasMessageContaining("has ended");
     }
@@ -282,8 +314,8 @@ class BulkRemovalTest {
 
     @Test
     void few_records_need_no_scan_of_the_table() {
-        open("disk");
         lost = KeyRanges.parse("0-" + KeyHash.POSITIONS / 50);
+        open("disk");
         long before = tables.latest().rowsRead();
 
         finish();

@@ -18,6 +18,7 @@ import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.testing.RecordedEvents;
@@ -63,6 +64,7 @@ class CleanupTest {
     private Ring ring = Rings.of(1, MEMBERS, 8);
     private Layout layout = new Layout(ring, Rings.USUAL);
     private long generation = 1;
+    private boolean isNode4Computing;
     private boolean isConfirmed = true;
     private Predicate<Record> kept = record -> false;
     private final Cleanup cleanup = new Cleanup(
@@ -113,7 +115,7 @@ class CleanupTest {
         }
 
         @Override
-        public Future<Long> beginBulkRemoval(BooleanSupplier allowed) {
+        public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier allowed) {
             isAllowed = allowed;
             after = null;
             return Future.succeededFuture(1L);
@@ -162,6 +164,9 @@ class CleanupTest {
 
     private Future<long[]> digests(String node, Buckets buckets) {
         digestCalls.merge(node, 1, Integer::sum);
+        if (isNode4Computing && node.equals("node4")) {
+            return Future.succeededFuture();
+        }
         return withoutDigests.containsKey(node) ? failure(withoutDigests.get(node)) : nodes.digests(node, buckets);
     }
 
@@ -432,6 +437,21 @@ class CleanupTest {
 
         assertThat(tasks.all.get(0).shares).last().satisfies(share -> assertThat(share)
                 .isBetween(0.45, 0.55));
+    }
+
+    @Test
+    void task_makes_progress_while_a_replica_computes_its_digests() {
+        fill(MANY_KEYS);
+        isNode4Computing = true;
+        cleanup.start();
+        time.advance(15_000);
+        List<Double> reports = tasks.all.get(0).shares;
+        reports.clear();
+
+        time.advance(1_000);
+
+        assertThat(reports).isNotEmpty();
+        assertThat(own).hasSize(MANY_KEYS);
     }
 
     @Test
