@@ -47,7 +47,11 @@ public final class BackupPageJson {
 
     private BackupPageJson() {}
 
-    /** @throws KvorumException INVALID_REQUEST if the body is malformed */
+    /**
+     * Reads the body of a request.
+     *
+     * @throws KvorumException INVALID_REQUEST if the body is malformed
+     */
     public static KnownVersions request(byte[] body) {
         JsonFields fields = REQUEST.read(body);
         return new KnownVersions(

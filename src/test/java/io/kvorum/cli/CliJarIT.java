@@ -188,7 +188,10 @@ class CliJarIT {
             // The second batch goes when the first one is counted.
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> node.requests().size() >= 2);
+                    .until(() -> node.requests().stream()
+                                    .filter(request -> request.startsWith("POST /kv"))
+                                    .count()
+                            >= 2);
             // Process.destroy would close the input too, and the import would send its last batch.
             process.toHandle().destroy();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -196,7 +199,7 @@ class CliJarIT {
         assertThat(process.exitValue()).isNotZero();
         assertThat(err)
                 .content()
-                .matches("kvorum: stopped after (500|1,000) keys\\. It is safe to run the same command again\n");
+                .matches("kvorum: stopped after (512|1,024) keys\\. It is safe to run the same command again\n");
     }
 
     @Test

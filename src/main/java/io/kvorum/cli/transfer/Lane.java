@@ -22,7 +22,11 @@ public record Lane(String key, List<Integer> indexes) {
     private static final int LONG_BATCH_CHARS = 1_000_000;
     private static final String BEGINNING = "{\"key\":\"";
 
-    /** @param nodeOf names the node for a key. It is asked once for each key, because its answer may change */
+    /**
+     * Divides a batch among the nodes.
+     *
+     * @param nodeOf names the node for a key. It is asked once for each key, because its answer may change
+     */
     public static List<Lane> split(List<String> requests, Function<String, ?> nodeOf) {
         List<String> keys = requests.stream().map(Lane::keyOf).toList();
         Map<String, Object> nodes = new LinkedHashMap<>();

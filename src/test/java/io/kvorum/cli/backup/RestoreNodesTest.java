@@ -109,7 +109,9 @@ class RestoreNodesTest extends CliTest {
         @Override
         public Supplier<List<String>> batch(List<String> puts) {
             if (puts.get(0).contains("k01024")) {
-                real.batch(puts.subList(puts.size() / 2, puts.size())).get();
+                assertThat(real.batch(puts.subList(puts.size() / 2, puts.size()))
+                                .get())
+                        .isNotEmpty();
                 throw new CancellationException();
             }
             if (puts.get(0).contains("k00512") && !hasStopped) {

@@ -52,7 +52,7 @@ class TaskTableTest {
                 .toList();
 
         assertThat(TaskTable.lines(nodes))
-                .map(line -> line.split(" +")[1])
+                .map(line -> line.split(" +", -1)[1])
                 .containsExactly("NODE", "node5", "node48", "node47", "more");
     }
 }

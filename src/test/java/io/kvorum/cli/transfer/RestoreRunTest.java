@@ -155,7 +155,7 @@ class RestoreRunTest {
     @Test
     void only_the_last_rounds_are_written_twice() {
         killAfter(KEYS - ROUND);
-        long missing = KEYS - cluster.keys.size();
+        int missing = KEYS - cluster.keys.size();
         cluster.writes = 0;
         finish(KEYS);
         assertThat(cluster.writes).isEqualTo(missing + 2 * ROUND);

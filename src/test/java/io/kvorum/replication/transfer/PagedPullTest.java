@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class PagedPullTest {
     private static final TransferPage PAGE =
             new TransferPage(List.of(Versions.first("k", "node1@1", 1, "v")), null, 1, TransferPage.State.WHOLE);
-    private static final KvorumException OVERLOADED = new KvorumException(FailureCode.OVERLOADED, "Compaction lags");
+
+    private final KvorumException overloaded = new KvorumException(FailureCode.OVERLOADED, "Compaction lags");
 
     private final VirtualTime time = new VirtualTime();
     private Future<TransferPage> answer = Future.succeededFuture(PAGE);
@@ -47,18 +48,18 @@ class PagedPullTest {
 
     @Test
     void overloaded_source_is_left_to_the_others_after_three_attempts() {
-        answer = Future.failedFuture(OVERLOADED);
+        answer = Future.failedFuture(overloaded);
 
         Future<Void> pulled = pull();
         time.advance(60_000);
 
-        assertThat(pulled.cause()).isSameAs(OVERLOADED);
+        assertThat(pulled.cause()).isSameAs(overloaded);
         assertThat(requests).isEqualTo(3);
     }
 
     @Test
     void pull_backs_off_for_as_long_as_this_node_is_overloaded() {
-        merge = Future.failedFuture(OVERLOADED);
+        merge = Future.failedFuture(overloaded);
         Future<Void> pulled = pull();
         time.advance(60_000);
         assertThat(pulled.isComplete()).isFalse();

@@ -126,7 +126,7 @@ final class MoveBlows {
         SimNode victim = move == null || move.joining().isEmpty() || random.nextBoolean()
                 ? otherwise
                 : cluster.node(move.joining().get(0).id());
-        long millis = REBOOT_MILLIS + random.nextInt(REBOOT_MILLIS);
+        long millis = (long) REBOOT_MILLIS + random.nextInt(REBOOT_MILLIS);
         long calledOff = cluster.coverage().times("move called off");
         boolean mustWait = hasOnlyOneReboot && move != null && servesWithoutOne(move);
         rebooting++;

@@ -74,7 +74,7 @@ class DiskStoreTest {
     @Test
     void adjacent_records_end_before_the_one_that_exceeds_their_limit() throws IOException {
         store.putAll(records(1_000, "a", "v"));
-        long two = store.find("k0").length() + store.find("k1").length();
+        int two = store.find("k0").length() + store.find("k1").length();
 
         assertThat(adjacent(two)).isEmpty();
         assertThat(adjacent(two, "k0", "k1", "k10", "k100")).containsExactly("k0", "k1");
