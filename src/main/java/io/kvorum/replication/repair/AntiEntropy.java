@@ -62,6 +62,11 @@ public final class AntiEntropy implements TopologyListener {
     private volatile boolean received;
 
     private long receivedNanos;
+    /**
+     * Whether a move is making this node a member. Its records are then copies of the members', and a partial copy
+     * differs from them everywhere.
+     */
+    private boolean isCopying;
 
     /**
      * Creates the service, which does nothing before {@link #start}.
@@ -126,14 +131,21 @@ public final class AntiEntropy implements TopologyListener {
             missedByAll();
         }
         due.keySet().retainAll(now.nodes());
-        boolean left = before.nodes().contains(settings.self()) && !now.nodes().contains(settings.self());
-        if (left && comparison != null) {
-            // This comparison sends everything that a member may send. The next one follows the stricter rule for a
-            // node that has left.
+        follow(after);
+        boolean keysMoved =
+                !before.members().equals(now.members()) || !before.placement().equals(now.placement());
+        if (comparison != null && (isCopying || keysMoved)) {
+            // The comparison would take the records that former replicas remove for missing ones. And if this node has
+            // left, the next one must follow the stricter rule for such a node.
             comparison.stop();
             comparison = null;
             checkLater();
         }
+    }
+
+    /** Notes the member list with which this node starts, or which it has now. */
+    void follow(Topology topology) {
+        isCopying = topology.layout().leadsTo(settings.self()) && !topology.isMember(settings.self());
     }
 
     /** Whether this node still has to compare its records with the given node's. Callable from any thread. */
@@ -161,7 +173,7 @@ public final class AntiEntropy implements TopologyListener {
         }
         Map<String, Integer> now = new TreeMap<>(due);
         now.keySet().removeIf(node -> !ports.replicas().isUp(node));
-        if (now.isEmpty()) {
+        if (now.isEmpty() || isCopying) {
             checkLater();
             return;
         }

@@ -13,6 +13,7 @@ public record Repair(AntiEntropy antiEntropy, HintedHandoff hintedHandoff, OpenP
         implements Subsystem, TopologyListener {
     @Override
     public void start(Topology inForce, Ring ring) {
+        antiEntropy.follow(inForce);
         antiEntropy.start();
     }
 

@@ -400,6 +400,19 @@ class AntiEntropyTest {
     }
 
     @Test
+    void comparison_starts_again_when_a_join_moves_keys() {
+        Ring four = Rings.of(2, List.of("node1", "node2", "node3", "node4"), 8);
+        Ring three = ring;
+        antiEntropy.start();
+        time.runUntil(() -> !events.all().isEmpty(), A_MINUTE);
+
+        antiEntropy.changed(Topology.initial(List.of(new Member("node1", "host:1"))), three, four);
+        time.advance(A_MINUTE);
+
+        assertThat(events.count("comparing [node2, node3]")).isEqualTo(2);
+    }
+
+    @Test
     void others_are_due_when_a_member_leaves_for_it_may_have_kept_records_for_them() {
         Ring before = ring;
         ring = Rings.of(2, List.of("node1", "node3"), 8);

@@ -6,6 +6,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.Member;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
+import io.kvorum.replication.repair.AntiEntropy;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveScript;
@@ -101,6 +102,24 @@ class TransferSchedulesTest {
 
         assertAllArrive(members);
         assertThat(transferred()).isEqualTo(keysOf(members.length));
+    }
+
+    @Test
+    void joining_node_compares_no_records_one_by_one() {
+        found(3, DISK);
+        begin("move");
+        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.drop(".* transfer");
+        long scans = script.cluster().calls("bucket-digests");
+
+        script.pass(30_000);
+
+        assertThat(script.cluster().calls("bucket-digests")).isEqualTo(scans);
+        script.drop("");
+        assertAllArrive(1, 2, 3, 4);
+        AntiEntropy ofNewcomer = script.node(4).process().coordinator().repair().antiEntropy();
+        script.until("anti-entropy", () -> !ofNewcomer.isDue("node1"));
+        assertThat(ofNewcomer.comparedRecords()).isZero();
     }
 
     @Test
