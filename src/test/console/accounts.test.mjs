@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import { FOREIGN_HOST, assertAccessible, click, launch, quit, shows, visit } from './browser.mjs';
+import { FOREIGN_HOST, assertAccessible, click, launch, shows, visit } from './browser.mjs';
 import { Cluster, eventually, kvorum } from './nodes.mjs';
 
 const cluster = new Cluster('accounts');
@@ -31,7 +31,7 @@ describe('the console of a cluster with accounts', () => {
     await cluster.put('shop/price', '3');
     await cluster.put('secret/plan', 'hidden');
   });
-  after(() => Promise.all([quit(browser), cluster.close()]));
+  after(() => Promise.all([browser?.close(), cluster.close()]));
 
   it('asks for a token, and says what is wrong with one', () => at('cluster', async (page) => {
     await signIn(page, 'not a tökén');

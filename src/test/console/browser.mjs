@@ -17,11 +17,6 @@ export function launch() {
   return chromium.launch({ executablePath, args: ['--disable-gpu', `--host-resolver-rules=MAP ${FOREIGN_HOST} 127.0.0.1`] });
 }
 
-/** Closes the browser, if it was launched. A failure says nothing about the console, and Playwright kills what is left on exit. */
-export async function quit(browser) {
-  await browser?.close().catch((failure) => console.warn(`Chromium did not close: ${failure.message}`));
-}
-
 /** Opens the address in a new profile, runs `use` with the page, and leaves a screenshot in target/console if that fails. */
 export async function visit(browser, url, use, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { launch, quit } from './browser.mjs';
+import { launch } from './browser.mjs';
 
 const SOURCES = fileURLToPath(new URL('../../main/resources/io/kvorum', import.meta.url));
 
@@ -42,7 +42,7 @@ describe('the logic of the console', () => {
     await page.route('**/*', (route) => route.fulfill({ path: SOURCES + new URL(route.request().url()).pathname }));
     await page.goto('http://localhost/console/ui/style.css');
   });
-  after(() => quit(browser));
+  after(() => browser?.close());
 
   it('finds the values of a read, whatever they and the key contain', async () => {
     const answer = '{"key":"value","siblings":[{"value":{"value": 1.0,"s":"\\"}"}},{"tombstone":true},{"value":"\\"value\\":"},{"value":null}]}';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
-import { FOREIGN_HOST, PHONE, assertAccessible, click, launch, quit, shows, visit } from './browser.mjs';
+import { FOREIGN_HOST, PHONE, assertAccessible, click, launch, shows, visit } from './browser.mjs';
 import { behindNginx } from './nginx.mjs';
 import { Cluster, eventually, listening } from './nodes.mjs';
 
@@ -33,7 +33,7 @@ describe('the console of an open cluster', () => {
     await cluster.found(['east', 'north', 'west'], ['quorum.peerTimeoutMs=30000', 'quorum.timeoutMs=10000', 'storage.quotas=du:=1MiB'], NODES);
     await cluster.settled();
   });
-  after(() => Promise.all([quit(browser), cluster.close()]));
+  after(() => Promise.all([browser?.close(), cluster.close()]));
 
   it('says what to do while there are no keys, and shows the first one as it is written', () => at('keys', {}, async (page) => {
     await shows(page, 'There are no keys yet');
