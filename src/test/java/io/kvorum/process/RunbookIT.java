@@ -113,7 +113,6 @@ class RunbookIT {
     }
 
     @Test
-    @Tag("full")
     void all_volumes_go_back_to_snapshots_of_running_nodes() throws Exception {
         goBackToSnapshots("memory");
     }
@@ -125,7 +124,6 @@ class RunbookIT {
     }
 
     @Test
-    @Tag("full")
     void a_member_returns_after_two_weeks() throws Exception {
         install(SHORT_DAYS);
         kv(2).close();
