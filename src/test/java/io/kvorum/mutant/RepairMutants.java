@@ -5,6 +5,9 @@ import java.util.List;
 /** How anti-entropy narrows what differs, and which pages of a transfer count. */
 final class RepairMutants {
     private static final String BUCKETS = "replication/repair/DifferingBuckets.java";
+    private static final String ANTI_ENTROPY = "replication/repair/AntiEntropy.java";
+    private static final String FEW_SCANS =
+            "replication.repair.DifferingBucketsTest#few_scans_leave_few_records_for_each_missed_write";
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
     private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
     private static final String RESTARTS = "sim.repair.RestartScansTest#of_12_nodes_only_replicas_that_differ_scan";
@@ -32,6 +35,26 @@ final class RepairMutants {
             Mutant.of("sections-not-split", "All records of a differing section are fetched.")
                     .in("replication/repair/Differences.java", "stopped || !pays", "true")
                     .caughtByTest(SCHEDULES, ONLY_COST),
+            Mutant.of("long-outage-not-narrowed", "A search that fills a batch compares all its records one by one.")
+                    .in(BUCKETS, "batch.width() == 1", "batch.width() == 1 || batch.count() == Buckets.MAX_COUNT")
+                    .caughtByTest(FEW_SCANS, ONLY_COST),
+            Mutant.of("search-goes-breadth-first", "A search keeps all differing buckets of a level in memory.")
+                    .in(
+                            BUCKETS,
+                            "pending.addFirst(batches.get(batch));",
+                            "pending.addLast(batches.get(batches.size() - 1 - batch));")
+                    .caughtByTest(FEW_SCANS, "it takes more buckets than a simulated store has keys"),
+            Mutant.of("joining-node-compares", "A joining node compares its partial copy record by record.")
+                    .in(ANTI_ENTROPY, "now.isEmpty() || isCopying", "now.isEmpty()")
+                    .caughtByTest(TRANSFERS + "joining_node_compares_no_records_one_by_one", ONLY_COST),
+            Mutant.of("comparison-outlasts-a-join", "A comparison goes on under the ring from before a join.")
+                    .in(
+                            ANTI_ENTROPY,
+                            "(isCopying || keysMoved)",
+                            "(isCopying || !now.nodes().contains(settings.self()))")
+                    .caughtByTest(
+                            "replication.repair.AntiEntropyTest#comparison_starts_again_when_a_join_moves_keys",
+                            ONLY_COST),
             Mutant.of("transfer-page-skipped", "The cursor of a transfer leads past a page that got lost.")
                     .in(
                             "node/storage/StoreWalks.java",

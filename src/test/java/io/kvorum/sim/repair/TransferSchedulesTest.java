@@ -7,6 +7,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.repair.AntiEntropy;
+import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveScript;
@@ -75,15 +76,17 @@ class TransferSchedulesTest {
         script.start(4);
     }
 
-    /** Starts an operation, and returns the members that it ends with. Node 3 rebuilds, and node 4 joins. */
+    /** Starts an operation, and returns the members that it ends with. Node 3 rebuilds, and node 4 joins or leaves. */
     private int[] begin(String operation) {
         switch (operation) {
             case "rebuild" -> loseDisk(3);
             case "move" -> script.wish(1, 2, 3, 4);
+            case "leave" -> script.must(1, new CoordinatorMessages.Leave("node4", false));
             default -> joinImmediately();
         }
         script.drop(REPAIRS);
-        return IntStream.rangeClosed(1, operation.equals("rebuild") ? 3 : 4).toArray();
+        return IntStream.rangeClosed(1, operation.matches("rebuild|leave") ? 3 : 4)
+                .toArray();
     }
 
     private void assertAllArrive(int... members) {
@@ -136,15 +139,21 @@ class TransferSchedulesTest {
     @Test
     void leaver_is_compared_before_the_members_end_the_transfer() {
         found(4, DISK);
-        List<String> ofLeaver = IntStream.range(0, 60)
+        List<String> lone = IntStream.range(0, 300)
                 .mapToObj(i -> "lone" + i)
                 .filter(key -> IntStream.of(replicas(key)).noneMatch(replica -> replica == 3))
+                .limit(48)
                 .toList();
+        // One member is copied and the other compared, and the leaver's offer arrives only during that comparison.
+        lone.subList(0, 16).forEach(key -> script.plant(key, "v", 1));
+        lone.subList(16, 32).forEach(key -> script.plant(key, "v", 2));
+        List<String> ofLeaver = lone.subList(32, 48);
         ofLeaver.forEach(key -> script.plant(key, "v", 4));
+        long copied = KEYS.size() - keysOf(3) + 16;
         script.drop(REPAIRS + "|[12]>. transfer");
         script.hold("3>4 transfer");
         script.must(1, new CoordinatorMessages.Leave("node4", false));
-        script.until("the copy from a member", () -> transferred() > 0);
+        script.until("the comparison with a member", () -> transferred() > copied);
         script.release();
 
         script.until("the end of the transfer", () -> !script.node(3).process().isReceiving());
@@ -197,11 +206,7 @@ class TransferSchedulesTest {
         script.pass(2_500);
         long before = transferred();
 
-        for (String number : restarted.split(" ", -1)) {
-            script.kill(Integer.parseInt(number));
-            script.start(Integer.parseInt(number));
-            script.pass(1_000);
-        }
+        losePowerInTurn(restarted);
         long scans = script.cluster().calls("transfer-digests");
         script.drop(REPAIRS);
 
@@ -210,6 +215,37 @@ class TransferSchedulesTest {
         assertThat(transferred()).isBetween(keysOf(members.length), keysOf(members.length) + Tuning.PAGE_RECORDS);
         if (diskPercent == DISK && operation.equals("rebuild")) {
             assertThat(script.cluster().calls("transfer-digests")).isEqualTo(scans);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rebuild, 3", "rebuild, 1 2", "move, 4", "join, 1 2 3", "leave, 1 2 3", "leave, 4"})
+    void no_key_is_lost_and_none_that_is_deleted_in_the_middle_returns(String operation, String restarted) {
+        found(operation.equals("leave") ? 4 : 3, DISK);
+        int[] members = begin(operation);
+        script.until("a third of the records", () -> transferred() > KEYS.size() / 3);
+        script.drop(REPAIRS + "|.* transfer");
+        assertThat(script.areAtRest(members)).isFalse();
+        List<String> deleted = KEYS.stream().filter(key -> key.endsWith("7")).toList();
+        deleted.forEach(key -> assertThat(script.client().put(1, key, null, RequestOptions.NONE))
+                .isEqualTo("written"));
+
+        losePowerInTurn(restarted);
+        script.drop(REPAIRS);
+
+        script.awaitMembers(members);
+        for (String key : KEYS) {
+            assertThat(script.holders(key, deleted.contains(key) ? "absent" : "v", replicas(key)))
+                    .as(key)
+                    .hasSize(3);
+        }
+    }
+
+    private void losePowerInTurn(String numbers) {
+        for (String number : numbers.split(" ", -1)) {
+            script.kill(Integer.parseInt(number));
+            script.start(Integer.parseInt(number));
+            script.pass(1_000);
         }
     }
 
