@@ -18,6 +18,9 @@ final class TaskMutants {
             Mutant.of("throttled-task-stalls", "Waiting for the rate limit counts as making no progress.")
                     .in("replication/task/TaskProgress.java", "waiting > 0 ? 0 : ", "")
                     .caughtByTest(RUNNING, NO_LIMIT),
+            Mutant.of("failing-task-never-stalls", "The steps of a task that keeps starting over count as progress.")
+                    .in("replication/task/Attempts.java", "++steps > secondLongest", "true")
+                    .caughtByTest(RUNNING, "nothing depends on the alert"),
             Mutant.of("limit-for-each-task", "Each task of a node gets the whole rate limit.")
                     .in("replication/task/RateLimit.java", "tokens -= part * waiting.size();", "tokens -= part;")
                     .caughtByTest(RUNNING, NO_LIMIT),

@@ -19,6 +19,7 @@ public final class RecordedTasks implements Tasks {
         public final TaskKind kind;
         public final List<Double> shares = new ArrayList<>();
         public long bytes;
+        public int failures;
         public boolean hasEnded;
 
         Recorded(TaskKind kind) {
@@ -30,6 +31,11 @@ public final class RecordedTasks implements Tasks {
             shares.add(share);
             bytes += moreBytes;
             return permit.get();
+        }
+
+        @Override
+        public void failed() {
+            failures++;
         }
 
         @Override

@@ -63,6 +63,11 @@ final class CommandTask implements Task {
     }
 
     @Override
+    public void failed() {
+        ports.loop().soon(task::failed);
+    }
+
+    @Override
     public void end() {
         finish();
     }

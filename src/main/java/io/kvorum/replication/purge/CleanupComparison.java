@@ -47,6 +47,10 @@ final class CleanupComparison {
     private Differences search;
 
     private Scheduler.Cancellable rest = () -> {};
+    /** Whether a node has computed digests for the latest search. */
+    private boolean hasPolled;
+
+    private boolean wasInterrupted;
     private boolean stopped;
 
     /**
@@ -102,6 +106,11 @@ final class CleanupComparison {
         return unavailable;
     }
 
+    /** Whether a replica was left out because it failed in the middle of a search, instead of refusing it. */
+    boolean wasInterrupted() {
+        return wasInterrupted;
+    }
+
     /** Whether every replica held this node's records at the position. Callable from any thread after the end. */
     boolean isConfirmed(long position) {
         return compared.contains(position) && !differing.mayContain(position);
@@ -126,6 +135,7 @@ final class CleanupComparison {
     }
 
     private void search(String node, KeyRanges ranges, int attempt) {
+        hasPolled = false;
         if (ports.replicas().isUp(node)) {
             search = new Differences(
                     host.digests().reportingPolls(this::polled), node, ranges, Differences.Side.OWN_SUBSET);
@@ -137,6 +147,7 @@ final class CleanupComparison {
 
     private void polled() {
         if (!stopped && !ended.future().isComplete()) {
+            hasPolled = true;
             advanced.get();
         }
     }
@@ -163,6 +174,7 @@ final class CleanupComparison {
             return;
         }
         unavailable.add(node);
+        wasInterrupted |= hasPolled;
         compared = compared.minus(ranges);
         after(REST_MILLIS, this::nextReplica);
     }

@@ -260,11 +260,13 @@ final class CleanupPass implements PacedWalk.Visitor {
         Set<String> unavailable = comparison == null ? Set.of() : comparison.unavailable();
         // A replica that is up but unavailable is receiving its ranges. Waiting for that is no stall of this task.
         if ((walk != null && walk.visited() > removedSingly)
+                || (comparison != null && comparison.wasInterrupted())
                 || !unavailable.stream().allMatch(ports.replicas()::isUp)) {
             progress.show();
         } else if (whole) {
             progress.end();
         }
+        progress.passEnded();
         outcome.complete(new Outcome(walk == null || (removed > 0 && !unavailable.isEmpty()), unavailable));
     }
 }

@@ -35,6 +35,13 @@ final class CleanupProgress {
         return task.advanced(total == 0 ? Double.NaN : 1 - left / total, bytes);
     }
 
+    /** Notes that a pass has ended. If the task is still shown, the next pass repeats its steps. */
+    void passEnded() {
+        if (task != null) {
+            task.failed();
+        }
+    }
+
     boolean isShown() {
         return task != null;
     }

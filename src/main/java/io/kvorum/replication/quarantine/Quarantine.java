@@ -315,6 +315,7 @@ final class Quarantine implements PacedWalk.Visitor {
     public void ended(boolean whole) {
         if (!isDone()
                 && (!whole || !ring.members().equals(members.membership().ring().members()))) {
+            task.failed();
             retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
             return;
         }

@@ -44,7 +44,7 @@ public final class AntiEntropy implements TopologyListener {
     private final ReplicationPorts ports;
     private final RecordWalk walk;
     private final Differences.Ports digests;
-    private final Tasks tasks;
+    private final ComparisonProgress progress;
     private final AtomicLong compared = new AtomicLong();
     private final Supplier<Ring> ring;
     /**
@@ -85,7 +85,7 @@ public final class AntiEntropy implements TopologyListener {
         this.ports = ports;
         this.walk = walk;
         this.digests = digests;
-        this.tasks = tasks;
+        this.progress = new ComparisonProgress(tasks);
         this.ring = ring;
     }
 
@@ -98,6 +98,7 @@ public final class AntiEntropy implements TopologyListener {
     /** Stops the periodic check and any comparison in progress. */
     public void stop() {
         check.cancel();
+        progress.end();
         if (comparison != null) {
             comparison.stop();
         }
@@ -174,11 +175,11 @@ public final class AntiEntropy implements TopologyListener {
         Map<String, Integer> now = new TreeMap<>(due);
         now.keySet().removeIf(node -> !ports.replicas().isUp(node));
         if (now.isEmpty() || isCopying) {
+            progress.end();
             checkLater();
             return;
         }
-        comparison = new Comparison(
-                now.keySet(), ring.get(), settings, ports, walk, digests, new ComparisonProgress(tasks), this::missed);
+        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, digests, progress, this::missed);
         comparison.start().onComplete(ended -> {
             compared.addAndGet(comparison.compared());
             comparison = null;

@@ -99,7 +99,7 @@ final class Comparison implements PacedWalk.Visitor {
         this.settings = settings;
         this.ports = ports;
         this.records = records;
-        this.digests = digests;
+        this.digests = digests.reportingPolls(this::polled);
         this.progress = progress;
         this.whenMissed = whenMissed;
         this.repair = new ReadRepair(settings, ports);
@@ -108,9 +108,21 @@ final class Comparison implements PacedWalk.Visitor {
     /** Yields the nodes with which all records were compared and repaired. Never fails. */
     Future<Set<String>> start() {
         ports.listener().comparing(Set.copyOf(others));
-        others.forEach(other -> progress.expect(ring.rangesOf(other).within(ownRanges)));
+        Map<String, KeyRanges> shared = new TreeMap<>();
+        others.forEach(other -> shared.put(other, sharedWith(other)));
+        progress.begin(shared);
         searchNext();
         return end.future();
+    }
+
+    private KeyRanges sharedWith(String other) {
+        return ring.rangesOf(other).within(ownRanges);
+    }
+
+    private void polled() {
+        if (!stopped && !end.future().isComplete()) {
+            progress.polled();
+        }
     }
 
     /**
@@ -122,8 +134,7 @@ final class Comparison implements PacedWalk.Visitor {
             continueSearch();
         } else if (left.hasNext()) {
             searched = left.next();
-            KeyRanges shared = ring.rangesOf(searched).within(ownRanges);
-            search = new Differences(digests, searched, shared, Differences.Side.OWN);
+            search = new Differences(digests, searched, sharedWith(searched), Differences.Side.OWN);
             continueSearch();
         } else {
             search = null;
@@ -140,7 +151,7 @@ final class Comparison implements PacedWalk.Visitor {
                 others.remove(searched);
             } else {
                 differing.merge(searched, found, KeyRanges::plus);
-                progress.searched(searched, search.searched());
+                progress.searched(searched, search.searched(), Math.max(found.count(), search.foundRecords()));
             }
             boolean scansNow = failure == null && search.hasNext() && !found.isEmpty();
             rest = ports.scheduler().after(REST_MILLIS, scansNow ? this::scan : this::searchNext);
@@ -193,7 +204,7 @@ final class Comparison implements PacedWalk.Visitor {
 
     @Override
     public Future<Void> advanced(long bytes) {
-        return progress.visited(bytes);
+        return progress.visited(walk.visited(), bytes);
     }
 
     /** Leaves these nodes to a later comparison. */
@@ -218,7 +229,7 @@ final class Comparison implements PacedWalk.Visitor {
             others.clear();
         }
         ports.listener().compared(Set.copyOf(others), compared, repaired);
-        progress.end();
+        progress.compared(others, repaired);
         end.complete(others);
     }
 

@@ -92,6 +92,11 @@ public final class Differences {
         return hasNext() ? ranges.before(knowsSections ? buckets.position() : 0) : ranges;
     }
 
+    /** An estimate of the sought records in the ranges that {@link #next} has yielded last; 0 if they were not counted. */
+    double foundRecords() {
+        return buckets == null ? 0 : buckets.foundRecords();
+    }
+
     /** Stops sending requests. The future of {@link #next} may then never complete. */
     public void stop() {
         stopped = true;

@@ -32,6 +32,8 @@ final class DifferingBuckets {
     /** The batches that have yet to be compared, in ring order. */
     private final Deque<Buckets> pending = new ArrayDeque<>();
 
+    private double foundRecords;
+
     /** Prepares a search of these parts of sections. */
     DifferingBuckets(Differences.Ports ports, String other, Differences.Side side, KeyRanges ranges) {
         this.other = other;
@@ -49,9 +51,15 @@ final class DifferingBuckets {
         return hasNext() ? pending.getFirst().ranges().start(0) : KeyHash.POSITIONS;
     }
 
+    /** An estimate of the holder's records in the ranges that {@link #next} has yielded last. */
+    double foundRecords() {
+        return foundRecords;
+    }
+
     /** Compares the next batch, and yields the differing ranges that need no further narrowing. */
     Future<KeyRanges> next() {
         Buckets batch = pending.getFirst();
+        foundRecords = 0;
         // This node begins its scan once the other node has agreed to scan. The two scans run concurrently, because a
         // write between them would look like a difference.
         return scans.begin(other, batch)
@@ -116,14 +124,17 @@ final class DifferingBuckets {
             }
         });
         descend(new Buckets(wide.build(), batch.width()));
-        return found.build();
+        KeyRanges narrow = found.build();
+        double foundBuckets = narrow.share() * KeyHash.POSITIONS / batch.width();
+        foundRecords = foundBuckets * holder.records() / Math.max(1, occupied(holder));
+        return narrow;
     }
 
     private static boolean hasAtMost(double perOccupiedBucket, BucketDigests buckets) {
-        return buckets.records()
-                <= perOccupiedBucket
-                        * Arrays.stream(buckets.digests())
-                                .filter(digest -> digest != 0)
-                                .count();
+        return buckets.records() <= perOccupiedBucket * occupied(buckets);
+    }
+
+    private static long occupied(BucketDigests buckets) {
+        return Arrays.stream(buckets.digests()).filter(digest -> digest != 0).count();
     }
 }

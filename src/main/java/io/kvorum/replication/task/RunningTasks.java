@@ -48,6 +48,7 @@ public final class RunningTasks implements Tasks {
     }
 
     private final class Running implements Task {
+        private final Attempts attempts = new Attempts();
         private volatile TaskProgress progress;
 
         Running(TaskProgress progress) {
@@ -56,7 +57,9 @@ public final class RunningTasks implements Tasks {
 
         @Override
         public Future<Void> advanced(double share, long bytes) {
-            publish(progress.advanced(clock.nanoTime(), share, bytes));
+            if (attempts.step(share)) {
+                publish(progress.advanced(clock.nanoTime(), share, bytes));
+            }
             Future<Void> paid = limit.pay(this, bytes);
             if (paid.isComplete()) {
                 return paid;
@@ -67,6 +70,11 @@ public final class RunningTasks implements Tasks {
 
         private void publish(TaskProgress next) {
             progress = next;
+        }
+
+        @Override
+        public void failed() {
+            attempts.failed();
         }
 
         @Override

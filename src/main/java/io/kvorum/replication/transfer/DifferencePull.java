@@ -69,7 +69,7 @@ final class DifferencePull {
         this.offer = offer;
         this.progress = wanted.progress();
         this.ports = ports;
-        this.digests = ports.digests().apply(source).reportingPolls(() -> progress.advanced(0));
+        this.digests = ports.digests().apply(source).reportingPolls(() -> progress.advanced(source.id(), 0));
         this.whenReceived = whenReceived;
     }
 
@@ -198,7 +198,7 @@ final class DifferencePull {
                 .compose(this::fetchDiffering)
                 .compose(fetched -> {
                     progress.compared(source.id(), search.searched());
-                    return progress.advanced(0);
+                    return progress.advanced(source.id(), 0);
                 })
                 .onComplete(allowed -> continueWith(search), this::fail);
     }
@@ -217,7 +217,7 @@ final class DifferencePull {
         PagedPull pull = new PagedPull(source, wanted.request().of(ranges, scan), ports, page -> {
             whenReceived.accept(page.records().size());
             whenMerged.accept(page);
-            return progress.advanced(page.bytes());
+            return progress.advanced(source.id(), page.bytes());
         });
         stopStep = pull::stop;
         return pull.start();

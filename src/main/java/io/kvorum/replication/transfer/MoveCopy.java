@@ -37,6 +37,7 @@ public final class MoveCopy {
     /** Null while nothing is left to copy. */
     private TransferProgress progress;
 
+    /** Whether records have been refused for lack of space, and none have been stored since. */
     private boolean lacksRoom;
 
     /** The transfer of some key ranges from one source. */
@@ -73,8 +74,10 @@ public final class MoveCopy {
         this.move = move;
         this.member = member;
         this.whenChanged = whenChanged;
-        Function<List<Record>, Future<Void>> merge =
-                records -> ports.merge().apply(records).onFailure(refusal -> {
+        Function<List<Record>, Future<Void>> merge = records -> ports.merge()
+                .apply(records)
+                .onSuccess(stored -> lacksRoom &= records.isEmpty())
+                .onFailure(refusal -> {
                     lacksRoom |= ReplicaFailures.isFull(refusal);
                     whenChanged.run();
                 });

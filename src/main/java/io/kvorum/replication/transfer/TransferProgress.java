@@ -30,6 +30,9 @@ final class TransferProgress {
 
     private final Set<String> sources = new HashSet<>();
     private final Set<String> delivered = new HashSet<>();
+    /** The sources that have made a step in their current attempt. */
+    private final Set<String> delivering = new HashSet<>();
+
     private KeyRanges wanted = KeyRanges.NONE;
     private KeyRanges unclaimed = KeyRanges.NONE;
     /** The ranges that one of their holders has delivered. */
@@ -152,12 +155,23 @@ final class TransferProgress {
 
     void delivered(String source) {
         delivered.add(source);
+        delivering.remove(source);
         compared(source, wanted);
     }
 
-    /** Reports a finished step, and completes when the rate limit allows the next. */
-    Future<Void> advanced(long bytes) {
+    /** Reports a finished step with a source, and completes when the rate limit allows the next. */
+    Future<Void> advanced(String source, long bytes) {
+        if (!delivered.contains(source)) {
+            delivering.add(source);
+        }
         return task.advanced(share(), bytes);
+    }
+
+    /** Notes that the pull from a source starts over. That is no setback for the task while another source delivers. */
+    void failed(String source) {
+        if (delivering.remove(source) && delivering.isEmpty()) {
+            task.failed();
+        }
     }
 
     /** An estimate of how much is done, from 0 to 1. */

@@ -269,7 +269,7 @@ final class TransferRun {
         pull.cursor = page.cursor();
         if (page.cursor() != null) {
             pull.failures = pull.firstPages - 1;
-            wanted.progress().advanced(page.bytes()).onSuccess(allowed -> next(pull));
+            wanted.progress().advanced(pull.lastKnown.id(), page.bytes()).onSuccess(allowed -> next(pull));
         } else if (page.total() != pull.count) {
             failed(
                     pull,
@@ -289,7 +289,7 @@ final class TransferRun {
             }
             pulls.remove(pull.lastKnown.id());
             wanted.progress().delivered(pull.lastKnown.id());
-            wanted.progress().advanced(page.bytes());
+            wanted.progress().advanced(pull.lastKnown.id(), page.bytes());
             endWhenReceived();
         }
     }
@@ -302,6 +302,7 @@ final class TransferRun {
         if (!TransferCursors.isRepeatable(pull.cursor) || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
             pull.cursor = null;
             pull.count = 0;
+            wanted.progress().failed(node);
         }
         pull.failures++;
         if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {

@@ -164,7 +164,7 @@ class CleanupTest {
 
     private Future<long[]> digests(String node, Buckets buckets) {
         digestCalls.merge(node, 1, Integer::sum);
-        if (isNode4Computing && node.equals("node4")) {
+        if (isNode4Computing && node.equals("node4") && !withoutDigests.containsKey(node)) {
             return Future.succeededFuture();
         }
         return withoutDigests.containsKey(node) ? failure(withoutDigests.get(node)) : nodes.digests(node, buckets);
@@ -452,6 +452,22 @@ class CleanupTest {
 
         assertThat(reports).isNotEmpty();
         assertThat(own).hasSize(MANY_KEYS);
+    }
+
+    @Test
+    void passes_whose_search_always_fails_midway_are_failed_attempts_of_one_task() {
+        fill(MANY_KEYS);
+        isNode4Computing = true;
+        cleanup.start();
+
+        for (int step = 0; step < 300; step++) {
+            withoutDigests.clear();
+            time.advance(650);
+            withoutDigests.put("node4", FailureCode.OVERLOADED);
+            time.advance(10);
+        }
+
+        assertThat(tasks.all).singleElement().matches(task -> !task.hasEnded && task.failures > 1);
     }
 
     @Test

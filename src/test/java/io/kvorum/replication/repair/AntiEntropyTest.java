@@ -29,6 +29,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AntiEntropyTest {
     private final RecordedTasks tasks = new RecordedTasks();
@@ -114,6 +116,54 @@ class AntiEntropyTest {
 
         assertThat(nodes.held.get("node2")).isEqualTo(nodes.held.get("node1"));
         assertThat(events.all()).contains("compared 300 with [node2, node3], repaired 300");
+    }
+
+    @Test
+    void computing_digests_counts_as_progress_once_it_takes_long() {
+        nodes.stillCounting = Integer.MAX_VALUE;
+        antiEntropy.start();
+        time.advance(AntiEntropy.CHECK_MILLIS + 100);
+        assertThat(tasks.all).isEmpty();
+        time.advance(2_000);
+        List<Double> reports = tasks.all.get(0).shares;
+        reports.clear();
+
+        time.advance(1_000);
+
+        assertThat(reports).isNotEmpty();
+    }
+
+    @Test
+    void share_grows_during_the_first_scan() {
+        antiEntropy.start();
+
+        time.advance(A_MINUTE);
+
+        assertThat(tasks.all).singleElement().satisfies(task -> {
+            assertThat(task.shares).isSorted().anyMatch(share -> share > 0.3 && share < 0.7);
+            assertThat(task.shares.get(task.shares.size() - 1)).isGreaterThan(0.95);
+            assertThat(task.hasEnded).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"recovers", "dies", "refuses digests"})
+    void comparisons_that_fail_in_vain_are_one_task_until_the_other_node(String ending) {
+        nodes.refusedKey = "key7";
+        nodes.refusal = FailureCode.MEMORY_FULL;
+        antiEntropy.start();
+        time.advance(2 * A_MINUTE);
+        assertThat(tasks.all).extracting(task -> task.hasEnded).containsExactly(true, false);
+        assertThat(tasks.all.get(1).failures).isGreaterThan(3);
+
+        switch (ending) {
+            case "recovers" -> nodes.refusedKey = null;
+            case "dies" -> nodes.failing.put("node2", FailureCode.UNAVAILABLE);
+            default -> nodes.withoutDigests = true;
+        }
+        time.advance(A_MINUTE);
+
+        assertThat(tasks.all).hasSize(2).allMatch(task -> task.hasEnded);
     }
 
     @Test

@@ -31,6 +31,7 @@ class DifferingBucketsTest {
     private int begun;
     private int cuts;
     private int reports;
+    private double estimated;
 
     private void miss(int writes, int keys) {
         distance = KeyHash.POSITIONS / keys;
@@ -91,6 +92,8 @@ class DifferingBucketsTest {
         return search.next().compose(part -> {
             assertThat(part.count()).isLessThanOrEqualTo(Buckets.MAX_COUNT);
             assertThat(part.isEmpty() || part.start(0) >= position).isTrue();
+            assertThat(search.position()).isGreaterThanOrEqualTo(position);
+            estimated += search.foundRecords();
             return rest(search).map(part::plus);
         });
     }
@@ -105,6 +108,7 @@ class DifferingBucketsTest {
         assertThat(Arrays.stream(missed).filter(found::contains).count()).isEqualTo(writes);
         assertThat(keysIn(found)).isLessThanOrEqualTo(maxPerWrite * writes);
         assertThat(begun).isLessThanOrEqualTo(maxScans);
+        assertThat(estimated).isBetween(keysIn(found) / 2.0, keysIn(found) * 2.0);
     }
 
     @Test

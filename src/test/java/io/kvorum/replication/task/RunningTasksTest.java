@@ -116,6 +116,47 @@ class RunningTasksTest {
         assertThat(status().idleSeconds()).isZero();
     }
 
+    private void failAfter(int seconds, double share) {
+        work(seconds, share, 0, 0);
+        task.failed();
+    }
+
+    @Test
+    void task_that_keeps_failing_midway_stalls_until_it_gets_further() {
+        for (int attempt = 0; attempt < 6; attempt++) {
+            failAfter(100, 0.5);
+        }
+        assertThat(status().isStalled()).isTrue();
+
+        work(101, 0.5, 0, 0);
+
+        assertThat(status().idleSeconds()).isZero();
+    }
+
+    @Test
+    void steps_that_only_one_failed_attempt_has_made_count_as_progress() {
+        failAfter(1_000, Double.NaN);
+        for (int attempt = 0; attempt < 6; attempt++) {
+            failAfter(1, Double.NaN);
+        }
+
+        work(500, Double.NaN, 0, 0);
+
+        assertThat(status().idleSeconds()).isZero();
+    }
+
+    @Test
+    void failures_are_forgiven_once_the_share_rises() {
+        failAfter(1_000, 0);
+        failAfter(1_000, 0);
+        failAfter(1_000, 0.1);
+        failAfter(1_000, 0.2);
+
+        work(500, 0.2, 0, 0);
+
+        assertThat(status().idleSeconds()).isZero();
+    }
+
     @Test
     void without_a_limit_no_step_waits_and_no_timer_is_set() {
         assertThat(task.advanced(0.5, 1L << 40).succeeded()).isTrue();

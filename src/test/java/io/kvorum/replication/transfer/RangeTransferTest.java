@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.CopyPositions;
-import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
@@ -58,42 +57,6 @@ class RangeTransferTest {
 
     private record Call(Member source, TransferRequest request, String cursor, Promise<TransferPage> promise) {}
 
-    private final class Events implements TransferListener {
-        @Override
-        public void behind(Incarnation remembered) {
-            events.add("behind " + remembered);
-        }
-
-        @Override
-        public void started(Topology topology, double share, List<String> sources, int needed) {
-            assertThat(share).isBetween(0.001, 1.0);
-            events.add("started " + sources + " needed " + needed);
-        }
-
-        @Override
-        public void received(int records) {}
-
-        @Override
-        public void sourceFailed(String node, Throwable failure, long retryMillis) {
-            events.add("failed " + node);
-        }
-
-        @Override
-        public void sourceGivenUp(String node) {
-            events.add("given up " + node);
-        }
-
-        @Override
-        public void finished(Topology topology, long records) {
-            events.add("finished " + records);
-        }
-
-        @Override
-        public void notSaved(Throwable failure) {
-            events.add("not saved");
-        }
-    }
-
     private RangeTransfer transferOf(Topology settled) {
         return transferOf(settled, 2);
     }
@@ -123,7 +86,7 @@ class RangeTransferTest {
                         () -> renewals++,
                         time.scheduler(),
                         new Backoff(100, 400, () -> 0),
-                        new Events(),
+                        new TransferEvents(events),
                         source -> stillComputing,
                         new CopyPositionsFile(
                                 CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
