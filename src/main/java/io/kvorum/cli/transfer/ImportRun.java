@@ -331,7 +331,12 @@ public final class ImportRun {
     }
 
     private void judge(List<Item.Entry> batch, List<ItemOutcome> outcomes) {
-        List<String> again = new ArrayList<>();
+        judge(batch, outcomes, mode == Mode.OVERWRITE);
+    }
+
+    /** @param replacesSiblings whether a key that has siblings now is written once more, to remove those that it had before */
+    private void judge(List<Item.Entry> batch, List<ItemOutcome> outcomes, boolean replacesSiblings) {
+        List<Item.Entry> again = new ArrayList<>();
         int at = 0;
         for (Item.Entry entry : batch) {
             List<ItemOutcome> own = outcomes.subList(at, at + entry.puts().size());
@@ -340,17 +345,27 @@ public final class ImportRun {
                     .filter(outcome -> !outcome.succeeded())
                     .findFirst()
                     .orElse(null);
+            ItemOutcome last = own.get(own.size() - 1);
             if (failed != null) {
                 refuse(entry, failed.reason());
-                continue;
-            }
-            ItemOutcome last = own.get(own.size() - 1);
-            countWritten(entry, last);
-            if (mode == Mode.OVERWRITE && last.siblings()) {
-                // The context covers the values that stood there, and those just written: these are written once more.
-                entry.puts().forEach(put -> again.add("{\"context\":" + last.context() + "," + put.substring(1)));
+            } else if (replacesSiblings && last.siblings()) {
+                again.add(withContext(entry, last.context()));
+            } else {
+                countWritten(entry, last);
             }
         }
-        send(again);
+        if (!again.isEmpty()) {
+            judge(again, send(puts(again)), false);
+        }
+    }
+
+    /** The context covers both the earlier values and those just written, so each of the latter must be written again. */
+    private static Item.Entry withContext(Item.Entry entry, String context) {
+        return new Item.Entry(
+                entry.line(),
+                entry.key(),
+                entry.puts().stream()
+                        .map(put -> "{\"context\":" + context + "," + put.substring(1))
+                        .toList());
     }
 }

@@ -161,10 +161,19 @@ final class TransferProgress {
 
     /** Reports a finished step with a source, and completes when the rate limit allows the next. */
     Future<Void> advanced(String source, long bytes) {
+        return advanced(source, share(), bytes);
+    }
+
+    /** Like {@link #advanced(String, long)}, for a source that has made no offer, and so has not said how much will follow. */
+    Future<Void> advancedWithoutOffer(String source, long bytes) {
+        return advanced(source, Double.NaN, bytes);
+    }
+
+    private Future<Void> advanced(String source, double share, long bytes) {
         if (!delivered.contains(source)) {
             delivering.add(source);
         }
-        return task.advanced(share(), bytes);
+        return task.advanced(share, bytes);
     }
 
     /** Notes that the pull from a source starts over. That is no setback for the task while another source delivers. */

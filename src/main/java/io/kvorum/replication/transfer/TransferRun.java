@@ -269,7 +269,9 @@ final class TransferRun {
         pull.cursor = page.cursor();
         if (page.cursor() != null) {
             pull.failures = pull.firstPages - 1;
-            wanted.progress().advanced(pull.lastKnown.id(), page.bytes()).onSuccess(allowed -> next(pull));
+            wanted.progress()
+                    .advancedWithoutOffer(pull.lastKnown.id(), page.bytes())
+                    .onSuccess(allowed -> next(pull));
         } else if (page.total() != pull.count) {
             failed(
                     pull,

@@ -189,6 +189,19 @@ class RunsTest {
     }
 
     @Test
+    void a_key_is_named_if_one_of_its_siblings_is_refused_while_they_replace_others() throws IOException {
+        cluster.keepsSiblings = true;
+        cluster.codes.addAll(List.of("", "", "", "quota_exceeded"));
+        ImportRun run = new ImportRun(cluster, report, clock, Mode.OVERWRITE);
+
+        run.run(items("{\"key\":\"cart\",\"siblings\":[{\"value\":\"a\"},{\"value\":\"b\"}]}\n"));
+
+        assertThat(cluster.keys.get("cart")).hasSize(1);
+        assertThat(refused).singleElement().asString().contains("cart", "Detail of quota_exceeded");
+        assertThat(run.keys()).isZero();
+    }
+
+    @Test
     void what_comes_before_the_damage_of_a_backup_is_written_and_counted() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(out, new BackupHeader("now", "", Origin.UNKNOWN));

@@ -159,6 +159,7 @@ class RangeTransferTest {
         transfer.changed(five, ring(four), ring(five));
         assertThat(tasks.all).extracting(task -> task.hasEnded).containsExactly(true, false);
         assertThat(tasks.all.get(0).bytes).isEqualTo(RECORD.line().length);
+        assertThat(tasks.all.get(0).shares).as("without an offer").containsExactly(Double.NaN);
         call("node1").promise().fail("stopped");
         call("node2").promise().fail("stopped");
         List.of("node1", "node2", "node5").forEach(this::end);
