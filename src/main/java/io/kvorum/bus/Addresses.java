@@ -1,7 +1,5 @@
 package io.kvorum.bus;
 
-import java.util.Locale;
-
 /** The event bus addresses of one node. They include its id, because several nodes may share a Vert.x instance. */
 public final class Addresses {
     private final String prefix;
@@ -10,9 +8,12 @@ public final class Addresses {
         this.prefix = "kvorum." + nodeId + ".";
     }
 
-    /** The internal address of a part of the node, for {@link NodeBus}. It takes only {@link BusMessage} records. */
-    String part(NodeBus.Part part) {
-        return prefix + part.name().toLowerCase(Locale.ROOT);
+    /**
+     * The internal address of a part of the node, which takes only {@link BusMessage} records. The part is given by name,
+     * because a reference to {@link NodeBus} would pull the node's classes into the client's jar.
+     */
+    String part(String name) {
+        return prefix + name;
     }
 
     /**

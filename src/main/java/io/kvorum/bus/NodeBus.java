@@ -2,6 +2,7 @@ package io.kvorum.bus;
 
 import io.vertx.core.Future;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -45,7 +46,8 @@ public final class NodeBus {
         this.nodeId = nodeId;
         Addresses ofNode = new Addresses(nodeId);
         for (Part part : Part.values()) {
-            addresses.put(part, ofNode.part(part) + (part == Part.REQUESTS && loop != HOME_LOOP ? "." + loop : ""));
+            String address = ofNode.part(part.name().toLowerCase(Locale.ROOT));
+            addresses.put(part, address + (part == Part.REQUESTS && loop != HOME_LOOP ? "." + loop : ""));
         }
     }
 
