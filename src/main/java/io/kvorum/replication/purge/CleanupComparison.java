@@ -148,7 +148,8 @@ final class CleanupComparison {
     private void polled() {
         if (!stopped && !ended.future().isComplete()) {
             hasPolled = true;
-            advanced.get();
+            // A poll moves no records, so nothing waits for the rate limit.
+            Future<Void> unused = advanced.get();
         }
     }
 
