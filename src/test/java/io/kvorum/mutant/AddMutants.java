@@ -20,7 +20,7 @@ final class AddMutants {
                     .in(
                             PROPOSAL,
                             "if (standsIn(found)) {",
-                            "if (standsIn(found) && adds != null) { dot = Dot.NONE; return found.afterRound(round, last); } else if (standsIn(found)) {")
+                            "if (standsIn(found) && adds != null) { dot = Dot.NONE; return found.afterRound(ballot, last); } else if (standsIn(found)) {")
                     .caughtByTest(
                             SCHEDULES + "half_written_add_that_a_read_completed_is_acknowledged_and_counts_once",
                             "a read must complete a half-written add"),

@@ -3,6 +3,8 @@ package io.kvorum.mutant;
 import io.kvorum.check.Violation.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A bug to be planted.
@@ -66,6 +68,11 @@ record Mutant(String name, String description, List<Edit> edits, Check caughtBy)
 
     Mutant caughtByTest(String testClass, String because) {
         return new Mutant(name, description, edits, new Check.TestClass("io.kvorum." + testClass, because));
+    }
+
+    /** The source files that the edits change. */
+    Set<String> files() {
+        return edits.stream().map(Edit::file).collect(Collectors.toSet());
     }
 
     @Override

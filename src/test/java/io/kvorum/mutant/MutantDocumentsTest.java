@@ -3,12 +3,10 @@ package io.kvorum.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.mutant.Mutant.Check;
-import io.kvorum.mutant.Mutant.Edit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,8 +39,7 @@ class MutantDocumentsTest {
         MutantCompiler compiler = new MutantCompiler(Path.of("src", "main", "java"), Path.of("target", "classes"));
         SoftAssertions all = new SoftAssertions();
         for (Mutant mutant : Mutants.ALL) {
-            Set<String> files = mutant.edits().stream().map(Edit::file).collect(Collectors.toSet());
-            all.assertThatCode(() -> compiler.texts(files, mutant.edits()))
+            all.assertThatCode(() -> compiler.texts(mutant.files(), mutant.edits()))
                     .as(mutant.name())
                     .doesNotThrowAnyException();
         }

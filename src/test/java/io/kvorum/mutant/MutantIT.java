@@ -106,6 +106,17 @@ class MutantIT {
                 }));
     }
 
+    /** A renamed variable would otherwise fail the build of some later commit, whose sample happens to contain the mutant. */
+    @Test
+    void mutants_outside_the_sample_compile() throws IOException {
+        MutantCompiler compiler = new MutantCompiler(Path.of("src", "main", "java"), Path.of("target", "classes"));
+        Path classes = Files.createDirectories(directory.resolve("unplanted"));
+        List<Mutant> planted = System.getProperty("mutant") == null ? chosen() : Mutants.ALL;
+        assertThat(Mutants.ALL)
+                .filteredOn(mutant -> !planted.contains(mutant))
+                .allSatisfy(mutant -> compiler.compile(mutant.files(), mutant.edits(), classes));
+    }
+
     private static List<Mutant> chosen() throws IOException {
         Long number = Long.getLong("mutant.sample");
         if (number != null) {
