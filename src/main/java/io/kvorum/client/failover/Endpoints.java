@@ -122,7 +122,12 @@ public final class Endpoints {
 
     /** Whether a call of this duration is a reason to measure the round-trip times of all endpoints. */
     public boolean mayDistanceMatter(long tookMillis) {
-        return tookMillis > FARTHER_MILLIS || !farther.isEmpty();
+        return tookMillis > FARTHER_MILLIS || hasDistantEndpoints();
+    }
+
+    /** Whether the round-trip times make some calls avoid an endpoint. */
+    public boolean hasDistantEndpoints() {
+        return !farther.isEmpty();
     }
 
     /** Like {@link #inOrder(List)}, but also prefers nearby endpoints. For reads that any node serves equally well. */

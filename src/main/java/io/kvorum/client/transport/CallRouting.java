@@ -171,6 +171,10 @@ final class CallRouting {
     void learnFrom(CallAttempt winner) {
         endpoints.answered(winner.endpoint, winner.sinceNanos);
         if (payload.policy() == Policy.ONCE) {
+            // Such a call's duration says nothing, but an endpoint that seemed distant must be measured again.
+            if (endpoints.hasDistantEndpoints()) {
+                transport.healthChecks().survey();
+            }
             return;
         }
         long tookNanos = MILLISECONDS.toNanos(winner.tookMillis);
