@@ -78,7 +78,7 @@ public record Retention(long keepMillis, long underWayMillis, long maxSkewMillis
     }
 
     private boolean holdsValue(Record record, long wallMillis) {
-        return !record.versioned().shownAt(purgeableMillis(wallMillis)).values().isEmpty();
+        return record.versioned().shownAt(purgeableMillis(wallMillis)).hasValue();
     }
 
     /**

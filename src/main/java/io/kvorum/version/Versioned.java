@@ -91,6 +91,16 @@ public final class Versioned {
         return siblings.stream().filter(sibling -> !sibling.isTombstone()).toList();
     }
 
+    /** Whether any sibling holds a value. */
+    public boolean hasValue() {
+        for (Sibling sibling : siblings) {
+            if (!sibling.isTombstone()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The attributes of the key itself. Those of a write are on its sibling. */
     public Attributes attributes() {
         return attributes;

@@ -108,7 +108,7 @@ public final class SetAsideItems implements Items {
         }
         try {
             Record record = RecordCodec.decode(line);
-            if (wanted.test(record.key()) && !record.versioned().values().isEmpty()) {
+            if (wanted.test(record.key()) && record.versioned().hasValue()) {
                 chunk.computeIfAbsent(record.key(), key -> new Versions(lines.number()))
                         .add(record.versioned());
                 heldBytes += line.length;

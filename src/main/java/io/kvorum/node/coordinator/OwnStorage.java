@@ -119,10 +119,9 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return refusal == null
                 ? mintUnderCurrentActor(request)
                 : held(request.key(), request.deadlineNanos())
-                        .compose(held ->
-                                held == null || held.versioned().values().isEmpty()
-                                        ? mintUnderCurrentActor(request)
-                                        : Future.failedFuture(refusal));
+                        .compose(held -> held == null || !held.versioned().hasValue()
+                                ? mintUnderCurrentActor(request)
+                                : Future.failedFuture(refusal));
     }
 
     private Future<Minted> mintUnderCurrentActor(WriteRequest request) {

@@ -73,7 +73,7 @@ public final class TombstoneGuard {
         for (Record record : records) {
             Versioned state = record.versioned();
             if (now - state.latest().millis() > retention.timelyMillis()
-                    && state.shownAt(Expiry.NEVER_MILLIS - 1).values().isEmpty()) {
+                    && !state.shownAt(Expiry.NEVER_MILLIS - 1).hasValue()) {
                 StoredRecord before = engine.find(record.key());
                 if (before != null && before.hasValueAt(retention.purgeableMillis(now))) {
                     replacedLate.note(record.key());

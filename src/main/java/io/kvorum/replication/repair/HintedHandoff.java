@@ -157,7 +157,7 @@ public final class HintedHandoff implements Hints {
     }
 
     private static boolean hasValue(Hint hintOrNull) {
-        return hintOrNull != null && !hintOrNull.versioned().values().isEmpty();
+        return hintOrNull != null && hintOrNull.versioned().hasValue();
     }
 
     /** Discards the hints for a node that has left. */

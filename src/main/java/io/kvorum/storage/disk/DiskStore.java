@@ -540,7 +540,7 @@ public final class DiskStore implements Store {
 
         @Override
         public boolean hasValueAt(long millis) {
-            return !record().versioned().shownAt(millis).values().isEmpty();
+            return record().versioned().shownAt(millis).hasValue();
         }
 
         @Override

@@ -5,12 +5,10 @@ import io.kvorum.storage.table.ListedKey;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The codec for the value of a live row, the index row that holds everything a listing shows of a key. It has the hash
@@ -24,20 +22,26 @@ final class LiveRow {
     private LiveRow() {}
 
     static byte[] encode(Versioned state, long hashOfDots) {
-        ByteArrayOutputStream row = new ByteArrayOutputStream(Long.BYTES + VALUE_HEAD);
-        row.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(hashOfDots).array());
-        for (Sibling sibling : state.values()) {
-            String type = sibling.value().contentType();
-            byte[] utf8 = Objects.requireNonNullElse(type, "").getBytes(StandardCharsets.UTF_8);
-            row.writeBytes(ByteBuffer.allocate(VALUE_HEAD + utf8.length)
-                    .putLong(sibling.timestamp().packed())
-                    .putInt(sibling.value().bytes().length)
-                    .putLong(sibling.expiresMillis())
-                    .putInt(type == null ? NO_TYPE : utf8.length)
-                    .put(utf8)
-                    .array());
+        byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(hashOfDots).array();
+        for (Sibling sibling : state.siblings()) {
+            if (!sibling.isTombstone()) {
+                row = withValue(row, sibling);
+            }
         }
-        return row.toByteArray();
+        return row;
+    }
+
+    private static byte[] withValue(byte[] row, Sibling sibling) {
+        String type = sibling.value().contentType();
+        byte[] utf8 = type == null ? Rows.NOTHING : type.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(row.length + VALUE_HEAD + utf8.length)
+                .put(row)
+                .putLong(sibling.timestamp().packed())
+                .putInt(sibling.value().bytes().length)
+                .putLong(sibling.expiresMillis())
+                .putInt(type == null ? NO_TYPE : utf8.length)
+                .put(utf8)
+                .array();
     }
 
     /** Decodes a row and omits the expired values, which may be all of them. */

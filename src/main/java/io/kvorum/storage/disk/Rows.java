@@ -47,6 +47,7 @@ final class Rows {
     static final byte[] UPGRADE = {'u'};
 
     static final byte[] NOTHING = {};
+    private static final List<Expired> KINDS = List.of(Expired.values());
     private static final int HASH_HEAD = 1 + Integer.BYTES;
     private static final int TIME_HEAD = 2 + Long.BYTES;
 
@@ -175,6 +176,9 @@ final class Rows {
     }
 
     private static List<byte[]> minus(List<byte[]> rows, List<byte[]> others) {
+        if (rows.isEmpty() || others.isEmpty()) {
+            return rows;
+        }
         List<byte[]> left = new ArrayList<>(rows);
         others.forEach(other -> left.removeIf(row -> Arrays.equals(row, other)));
         return left;
@@ -187,7 +191,7 @@ final class Rows {
         }
         String key = recordOrNull.key();
         Versioned state = recordOrNull.versioned();
-        for (Expired kind : Expired.values()) {
+        for (Expired kind : KINDS) {
             addTimed(kind(kind), format.indexedMillis(kind, state), key, rows);
         }
         if (state.isReserved()) {

@@ -105,7 +105,7 @@ final class Summary {
     }
 
     static boolean hasValue(Record recordOrNull) {
-        return recordOrNull != null && !recordOrNull.versioned().values().isEmpty();
+        return recordOrNull != null && recordOrNull.versioned().hasValue();
     }
 
     TableCounters prefixes() {

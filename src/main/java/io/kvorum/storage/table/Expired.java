@@ -41,7 +41,8 @@ public enum Expired {
             case RESERVED_VALUES -> state.isReserved() ? state.firstExpiryMillis() : Expiry.NEVER_MILLIS;
             case RESERVED_KEYS -> ReservedKeys.unusedSinceMillis(state);
             case RECEIPTS -> hasReceiptsToStrip(state) ? state.latest().millis() : Expiry.NEVER_MILLIS;
-            case TOMBSTONES -> state.values().isEmpty() ? state.maxTimestamp().millis() : Expiry.NEVER_MILLIS;
+            case TOMBSTONES ->
+                state.hasValue() ? Expiry.NEVER_MILLIS : state.maxTimestamp().millis();
         };
     }
 

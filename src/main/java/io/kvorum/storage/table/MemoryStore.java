@@ -416,7 +416,7 @@ public final class MemoryStore implements Store, RecordMemory {
             long facts = packed().facts();
             return Packed.hasValue(facts)
                     && (!Packed.ends(facts)
-                            || !record().versioned().shownAt(millis).values().isEmpty());
+                            || record().versioned().shownAt(millis).hasValue());
         }
 
         @Override

@@ -50,7 +50,7 @@ public final class Packer {
     public Packed pack(byte[] key, Record record) {
         Writer out = writer(longest(key, record));
         out.bytes(key);
-        out.number(Packed.facts(record.line().length, hasValue(record.versioned()), ends(record.versioned())));
+        out.number(Packed.facts(record.line().length, record.versioned().hasValue(), ends(record.versioned())));
         VectorClock context = record.versioned().context();
         out.number(context.size());
         for (int i = 0; i < context.size(); i++) {
@@ -109,15 +109,6 @@ public final class Packer {
             out.bytes(bytes, line.keyAttributesFrom(), line.keyAttributesTo());
         }
         return out.packed();
-    }
-
-    private static boolean hasValue(Versioned versioned) {
-        for (Sibling sibling : versioned.siblings()) {
-            if (!sibling.isTombstone()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static boolean ends(Versioned versioned) {
