@@ -62,6 +62,7 @@ final class RocksTable implements Table {
     private final long heapCacheBytes;
     private volatile RocksDB db;
     private volatile boolean writable;
+    private final RocksWriter writer = new RocksWriter();
     private final RocksUnflushed unflushed;
     private final RocksCompactionPause compactionPause = new RocksCompactionPause();
     private final CountDownLatch closeRequested = new CountDownLatch(1);
@@ -94,6 +95,7 @@ final class RocksTable implements Table {
                     ? RocksDB.open(options.database, directory.toString())
                     : RocksDB.openReadOnly(options.database, directory.toString());
         } catch (RocksDBException e) {
+            writer.close();
             options.close();
             throw translated(e);
         }
@@ -319,21 +321,9 @@ final class RocksTable implements Table {
     }
 
     private long write(List<Row> rows) throws RocksDBException {
-        // A write buffer inserts a row quickly if it is near the previous one. Changes of one row keep their order.
-        List<Row> sorted = new ArrayList<>(rows);
-        sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
-        try (WriteBatch batch = new WriteBatch()) {
-            for (Row row : sorted) {
-                if (row.value() == null) {
-                    batch.delete(row.key());
-                } else {
-                    batch.put(row.key(), row.value());
-                }
-            }
-            db.write(options.unlogged, batch);
-            unflushed.written(rows);
-            return batch.getDataSize();
-        }
+        long bytes = writer.write(db, options.unlogged, rows);
+        unflushed.written(rows);
+        return bytes;
     }
 
     @Override
@@ -434,11 +424,18 @@ final class RocksTable implements Table {
     private boolean hasStopped() {
         try {
             if (property("background-errors") > 0) {
-                call(() -> write(List.of()));
+                call(this::writeNothing);
             }
             return false;
         } catch (IOException e) {
             return true;
+        }
+    }
+
+    private Void writeNothing() throws RocksDBException {
+        try (WriteBatch empty = new WriteBatch()) {
+            db.write(options.unlogged, empty);
+            return null;
         }
     }
 
@@ -471,6 +468,7 @@ final class RocksTable implements Table {
         try {
             closed = true;
             db.close();
+            writer.close();
             options.close();
         } finally {
             closing.writeLock().unlock();
