@@ -116,8 +116,11 @@ final class StorageVerticle extends VerticleBase {
             registration = bus.serve(NodeBus.Part.STORAGE, service::handle);
         } else {
             meters.watchKeys(service::keyCount);
-            StorageQueue queue =
-                    service.queue(storeThread, settings.memory().queueBytes(), retention.longestRequestMillis());
+            StorageQueue queue = service.queue(
+                    new VertxScheduler(vertx, context, clock),
+                    storeThread,
+                    settings.memory().queueBytes(),
+                    retention.longestRequestMillis());
             registration = bus.serve(NodeBus.Part.STORAGE, queue::handle);
         }
     }

@@ -4,7 +4,9 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.json.fast.Utf8;
 import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
 import io.kvorum.storage.table.Prefetcher;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,12 +26,14 @@ import java.util.function.Function;
  * The bounded request queue of a store that runs on its own thread.
  *
  * <p>A request waits for the prefetch of its keys, and for earlier requests for any of the same keys. It does not wait
- * for other requests, because a single disk read can stall for 100 ms. A request that the queue refuses has had no
- * effect.
+ * for other requests, because a single disk read can stall for 100 ms. The exception is a long run of requests that
+ * arrive together in key order, as the items of a bulk write do: one scan prefetches for all of them. A request that the
+ * queue refuses has had no effect.
  */
 public final class StorageQueue {
     private final Function<BusMessage<?>, Future<?>> service;
     private final Prefetcher prefetcher;
+    private final Scheduler loop;
     private final Executor storeThread;
     private final Clock clock;
     private final long maxBytes;
@@ -38,6 +42,8 @@ public final class StorageQueue {
     private final AtomicLong bytes = new AtomicLong();
     /** The number of pages of transfers among those requests. */
     private final AtomicInteger pages = new AtomicInteger();
+    /** The requests that the store's thread has yet to be given. Used on the event loop. */
+    private List<Waiting> arrivals = new ArrayList<>();
     /** The latest waiting request for each key. Used on the store's thread. */
     private final Map<String, Waiting> lastOfKey = new HashMap<>();
 
@@ -58,24 +64,32 @@ public final class StorageQueue {
             this.demand = demand;
             this.arrivedNanos = arrivedNanos;
         }
+
+        /** For a request that has exactly one key. */
+        String key() {
+            return demand.keys().get(0);
+        }
     }
 
     /**
      * Creates an empty queue.
      *
      * @param service handles requests on the store's thread
+     * @param loop the event loop on which requests arrive
      * @param maxBytes the heap limit for requests without a response; a single request may exceed it
      * @param maxWaitMillis a request that has waited longer is refused, because its caller has given up
      */
     StorageQueue(
             Function<BusMessage<?>, Future<?>> service,
             Prefetcher prefetcher,
+            Scheduler loop,
             Executor storeThread,
             Clock clock,
             long maxBytes,
             long maxWaitMillis) {
         this.service = service;
         this.prefetcher = prefetcher;
+        this.loop = loop;
         this.storeThread = storeThread;
         this.clock = clock;
         this.maxBytes = maxBytes;
@@ -97,15 +111,55 @@ public final class StorageQueue {
             pages.incrementAndGet();
         }
         Waiting waiting = new Waiting(message, demand, clock.nanoTime());
-        storeThread.execute(() -> enqueue(waiting));
+        arrivals.add(waiting);
+        if (arrivals.size() == 1) {
+            loop.soon(this::handOver);
+        }
         return waiting.answer.future();
+    }
+
+    private void handOver() {
+        List<Waiting> together = arrivals;
+        arrivals = new ArrayList<>();
+        storeThread.execute(() -> enqueue(together));
     }
 
     private static boolean isPage(BusMessage<?> message) {
         return message instanceof StorageMessages.Receive;
     }
 
-    private void enqueue(Waiting waiting) {
+    private void enqueue(List<Waiting> together) {
+        List<Waiting> ascending = new ArrayList<>();
+        for (Waiting waiting : together) {
+            placeBehindPredecessors(waiting);
+            if (waiting.demand.keys().size() != 1) {
+                prefetch(waiting);
+                continue;
+            }
+            if (!ascending.isEmpty()
+                    && Utf8.compare(ascending.get(ascending.size() - 1).key(), waiting.key()) >= 0) {
+                prefetchAscending(ascending);
+                ascending.clear();
+            }
+            ascending.add(waiting);
+        }
+        prefetchAscending(ascending);
+    }
+
+    private void prefetchAscending(List<Waiting> ascending) {
+        if (ascending.size() < Prefetcher.MIN_SCANNED_KEYS) {
+            ascending.forEach(this::prefetch);
+            return;
+        }
+        List<Waiting> run = List.copyOf(ascending);
+        prefetcher.keys(run.stream().map(Waiting::key).toList(), () -> run.forEach(this::removeObstacle));
+    }
+
+    private void prefetch(Waiting waiting) {
+        prefetcher.keys(waiting.demand.keys(), () -> removeObstacle(waiting));
+    }
+
+    private void placeBehindPredecessors(Waiting waiting) {
         for (String key : waiting.demand.keys()) {
             Waiting predecessor = lastOfKey.put(key, waiting);
             if (predecessor != null) {
@@ -113,7 +167,6 @@ public final class StorageQueue {
                 waiting.obstacles++;
             }
         }
-        prefetcher.keys(waiting.demand.keys(), () -> removeObstacle(waiting));
     }
 
     /**

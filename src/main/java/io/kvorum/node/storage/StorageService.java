@@ -8,6 +8,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.port.DiskFullException;
+import io.kvorum.port.Scheduler;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.purge.BulkRemoval;
@@ -77,8 +78,8 @@ public final class StorageService {
         this.metadata = engine.metadata();
         this.clock = ports.clock();
         this.prefetcher = store.prefetcher();
-        this.walks = new StoreWalks(store::walk, false, limits.pageRecords(), clock);
-        this.reservedWalks = new StoreWalks(store::walk, true, limits.pageRecords(), clock);
+        this.walks = new StoreWalks(store::walk, false, store.isInKeyOrder(), limits.pageRecords(), clock);
+        this.reservedWalks = new StoreWalks(store::walk, true, false, limits.pageRecords(), clock);
         this.digestScans = new DigestScans(store::walk, limits.digestSlices(), clock, ports.scheduler());
         this.old = new TombstoneGuard(engine, retention, clock);
         this.bulkRemoval = new BulkRemoval(engine, old, limits.pageRecords());
@@ -180,8 +181,8 @@ public final class StorageService {
      * Creates the queue through which requests reach this service when it runs on its own thread; see
      * {@link StorageQueue}.
      */
-    public StorageQueue queue(Executor storeThread, long maxBytes, long maxWaitMillis) {
-        return new StorageQueue(this::handle, prefetcher, storeThread, clock, maxBytes, maxWaitMillis);
+    public StorageQueue queue(Scheduler loop, Executor storeThread, long maxBytes, long maxWaitMillis) {
+        return new StorageQueue(this::handle, prefetcher, loop, storeThread, clock, maxBytes, maxWaitMillis);
     }
 
     private HandlerTable handlers() {

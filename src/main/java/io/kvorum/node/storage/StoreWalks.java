@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  * find records to remove. A scan sees every record that existed when it started and was not removed meanwhile. Used on
  * the store's thread.
  *
+ * <p>A transfer from a table gets about two slices' worth of records in each response. Every response costs a call and an fsync, and a
+ * slice may hold few of the wanted records.
+ *
  * <p>A cursor stays valid until a later cursor of the same scan is used, so a lost slice can be requested again. The
  * slice is then read again and gets a new cursor, because it may end at a different key.
  */
@@ -42,9 +45,13 @@ final class StoreWalks {
 
     private static final long KEEP_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final int SLICE_BYTES = 1 << 20;
+    private static final int MAX_SLICES_OF_PAGE = 8;
+    /** On a slow disk one slice may take much of the caller's timeout. */
+    private static final long MAX_FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Function<Selection, Walk> store;
     private final boolean reservedOnly;
+    private final boolean joinsSlices;
     private final int sliceRecords;
     private final Clock clock;
     private final List<OpenWalk> walks = new ArrayList<>();
@@ -55,8 +62,11 @@ final class StoreWalks {
      *
      * @param store starts a scan of the store
      * @param reservedOnly whether the scans visit only keys that have a Paxos promise
+     * @param joinsSlices whether a response to a transfer may hold several slices
      */
-    StoreWalks(Function<Selection, Walk> store, boolean reservedOnly, int sliceRecords, Clock clock) {
+    StoreWalks(
+            Function<Selection, Walk> store, boolean reservedOnly, boolean joinsSlices, int sliceRecords, Clock clock) {
+        this.joinsSlices = joinsSlices;
         this.store = store;
         this.reservedOnly = reservedOnly;
         this.sliceRecords = sliceRecords;
@@ -125,19 +135,16 @@ final class StoreWalks {
     private Future<Slice> next(OpenWalk walk, Position from, NextSlice asked) {
         walk.usedNanos = clock.nanoTime();
         Walk records = from.records().copy();
-        Promise<Void> prefetched = Promise.promise();
-        records.prefetch(prefetched::complete);
-        return prefetched.future().map(warm -> {
-            List<byte[]> lines = new ArrayList<>();
-            List<RecordDigest> digests = new ArrayList<>();
-            walk.hasEnded = !take(records, lines, asked.digested() ? digests : null);
+        Page page = new Page(asked.digested(), clock.nanoTime());
+        return fill(page, records).map(hasMore -> {
+            walk.hasEnded = !hasMore;
             // Only transfers request a last slice again, so only their finished scans are kept. They want no digests,
             // and their selections are small.
             if (walk.hasEnded && asked.digested()) {
                 walks.remove(walk);
             }
-            long total = from.total() + lines.size();
-            return new Slice(lines, digests, walk.hasEnded ? null : walk.remember(records, total), total);
+            long total = from.total() + page.lines.size();
+            return new Slice(page.lines, page.digests, walk.hasEnded ? null : walk.remember(records, total), total);
         });
     }
 
@@ -156,19 +163,53 @@ final class StoreWalks {
         return walk;
     }
 
-    /**
-     * Reads a slice into the lists, and returns whether more slices follow. {@code digests} is null if none are wanted.
-     */
-    private boolean take(Walk records, List<byte[]> lines, List<RecordDigest> digests) {
-        long[] bytes = new long[1];
-        return records.next(clock.wallMillis(), record -> {
-            byte[] line = record.line();
-            lines.add(line);
-            bytes[0] += line.length;
-            if (digests != null) {
-                digests.add(record.digest());
-            }
-            return lines.size() < sliceRecords && bytes[0] < SLICE_BYTES;
+    /** Reads the slices of a page, and yields whether more follow. */
+    private Future<Boolean> fill(Page page, Walk records) {
+        Promise<Void> prefetched = Promise.promise();
+        records.prefetch(prefetched::complete);
+        return prefetched.future().compose(warm -> {
+            boolean hasMore = page.takeSlice(records);
+            return hasMore && page.hasRoomForSlice() ? fill(page, records) : Future.succeededFuture(hasMore);
         });
+    }
+
+    /** The records of one response. */
+    private final class Page {
+        private final List<byte[]> lines = new ArrayList<>();
+        private final List<RecordDigest> digests = new ArrayList<>();
+        private final boolean isDigested;
+        private final long beganNanos;
+        private int slices;
+        private long bytes;
+
+        Page(boolean isDigested, long beganNanos) {
+            this.isDigested = isDigested;
+            this.beganNanos = beganNanos;
+        }
+
+        /** Returns whether more slices follow. */
+        boolean takeSlice(Walk records) {
+            int maxLines = lines.size() + sliceRecords;
+            long maxBytes = bytes + SLICE_BYTES;
+            slices++;
+            return records.next(clock.wallMillis(), record -> {
+                byte[] line = record.line();
+                lines.add(line);
+                bytes += line.length;
+                if (isDigested) {
+                    digests.add(record.digest());
+                }
+                return lines.size() < maxLines && bytes < maxBytes;
+            });
+        }
+
+        boolean hasRoomForSlice() {
+            return joinsSlices
+                    && !isDigested
+                    && slices < MAX_SLICES_OF_PAGE
+                    && 2 * lines.size() < 3 * sliceRecords
+                    && 2 * bytes < 3L * SLICE_BYTES
+                    && clock.nanoTime() - beganNanos < MAX_FILLING_NANOS;
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.port.Table;
+import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,9 +15,6 @@ import java.util.List;
  * scan gives up once the rows between the keys have cost more than lookups would. Read once, on any thread.
  */
 final class KeyRun implements Table.RowVisitor {
-    /** A seek reads a block of each file in level 0, so fewer keys are cheaper to look up. */
-    static final int MIN_KEYS = 32;
-
     /** Passing this many rows costs about as much as a lookup. */
     private static final int ROWS_PER_KEY = 8;
 
@@ -39,13 +37,13 @@ final class KeyRun implements Table.RowVisitor {
         this.maxBytes = maxBytes;
     }
 
-    /** Returns the stretches of at least {@link #MIN_KEYS} ascending keys. */
+    /** Returns the stretches of at least {@link Prefetcher#MIN_SCANNED_KEYS} ascending keys. */
     static List<List<String>> among(List<String> keys) {
         List<List<String>> runs = new ArrayList<>();
         int from = 0;
         for (int to = 1; to <= keys.size(); to++) {
             if (to == keys.size() || Utf8.compare(keys.get(to - 1), keys.get(to)) >= 0) {
-                if (to - from >= MIN_KEYS) {
+                if (to - from >= Prefetcher.MIN_SCANNED_KEYS) {
                     runs.add(keys.subList(from, to));
                 }
                 from = to;

@@ -56,7 +56,7 @@ final class TablePrefetcher implements Prefetcher {
 
     @Override
     public void keys(Collection<String> keys, Runnable then) {
-        List<List<String>> runs = keys.size() < KeyRun.MIN_KEYS
+        List<List<String>> runs = keys.size() < MIN_SCANNED_KEYS
                 ? List.of()
                 : KeyRun.among(keys.stream().filter(key -> !cache.contains(key)).toList());
         if (runs.isEmpty()) {

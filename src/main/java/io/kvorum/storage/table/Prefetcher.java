@@ -19,6 +19,11 @@ import java.util.function.Predicate;
  */
 public interface Prefetcher {
 
+    /**
+     * So many ascending keys are read by one scan. Its seek reads a block of each file in level 0, so fewer keys are cheaper to look up.
+     */
+    int MIN_SCANNED_KEYS = 32;
+
     /** The prefetcher of a store that has everything in memory. */
     Prefetcher NONE = new Prefetcher() {};
 

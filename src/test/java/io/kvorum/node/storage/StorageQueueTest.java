@@ -6,6 +6,7 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.StorageMessages;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.port.Scheduler;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Versions;
@@ -14,6 +15,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +32,14 @@ class StorageQueueTest {
             prefetches.add(then);
         }
     };
-    private final StorageQueue queue =
-            new StorageQueue(this::answer, prefetcher, Runnable::run, clock, MAX_BYTES, MAX_WAIT_MILLIS);
+    private final StorageQueue queue = queueOn((delayMillis, task) -> {
+        task.run();
+        return () -> {};
+    });
+
+    private StorageQueue queueOn(Scheduler loop) {
+        return new StorageQueue(this::answer, prefetcher, loop, Runnable::run, clock, MAX_BYTES, MAX_WAIT_MILLIS);
+    }
 
     private Future<?> answer(BusMessage<?> message) {
         if (message instanceof StorageMessages.PurgeExpired) {
@@ -63,6 +71,30 @@ class StorageQueueTest {
 
         prefetches.get(0).run();
         assertThat(answered).containsExactly(fetch("c"), fetch("a"), fetch("a", "b", "b"), fetch("b"));
+    }
+
+    @Test
+    void requests_that_arrive_together_share_a_prefetch_only_in_a_long_ascending_run() {
+        List<Runnable> soon = new ArrayList<>();
+        StorageQueue gathering = queueOn((delayMillis, task) -> {
+            soon.add(task);
+            return () -> {};
+        });
+        List<BusMessage<?>> run = IntStream.range(100, 100 + Prefetcher.MIN_SCANNED_KEYS)
+                .<BusMessage<?>>mapToObj(number -> fetch("k" + number))
+                .toList();
+        run.forEach(gathering::handle);
+        List.of(fetch("a"), fetch("k100", "z"), fetch("b")).forEach(gathering::handle);
+        assertThat(soon).hasSize(1);
+        soon.get(0).run();
+        assertThat(prefetches).hasSize(4);
+
+        prefetches.subList(1, 4).forEach(Runnable::run);
+        assertThat(answered).containsExactly(fetch("a"), fetch("b"));
+
+        answered.clear();
+        prefetches.get(0).run();
+        assertThat(answered).containsAll(run).containsSubsequence(fetch("k100"), fetch("k100", "z"));
     }
 
     @Test

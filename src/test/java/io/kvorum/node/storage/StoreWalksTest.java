@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StoreWalksTest {
     private final ManualClock clock = new ManualClock();
     private final MemoryStore store = new MemoryStore(1, new MemorySettings(1 << 28, 0, 0));
-    private final StoreWalks walks = new StoreWalks(store::walk, false, ScanLimits.DEFAULT.pageRecords(), clock);
+    private StoreWalks walks = new StoreWalks(store::walk, false, false, ScanLimits.DEFAULT.pageRecords(), clock);
 
     private void hold(int keys, int bytes) {
         for (int i = 0; i < keys; i++) {
@@ -67,6 +67,26 @@ class StoreWalksTest {
         assertThat(slices).hasSizeGreaterThan(5);
         assertThat(lines(slices)).containsExactlyElementsOf(stored());
         assertThat(slices.get(slices.size() - 1).total()).isEqualTo(10_000);
+    }
+
+    @Test
+    void a_page_joins_slices_while_they_are_quick_and_it_is_small() {
+        hold(40_000, 20);
+        int single = walk(key -> true).size();
+        Predicate<String> sparse = key -> key.endsWith("00");
+        int singleSparse = walk(sparse).size();
+
+        walks = new StoreWalks(store::walk, false, true, ScanLimits.DEFAULT.pageRecords(), clock);
+        List<Slice> pages = walk(key -> true);
+        assertThat(pages).hasSize((single + 1) / 2);
+        assertThat(lines(pages)).containsExactlyElementsOf(stored());
+        assertThat(pages.get(pages.size() - 1).total()).isEqualTo(40_000);
+        assertThat(walk(sparse)).hasSizeLessThan(singleSparse / 3);
+        assertThat(walk(key -> {
+                    clock.advanceMillis(1);
+                    return sparse.test(key);
+                }))
+                .hasSize(singleSparse);
     }
 
     @Test

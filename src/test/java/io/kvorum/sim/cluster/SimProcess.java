@@ -149,6 +149,7 @@ public final class SimProcess {
                     view.watchQuotas(opened::quotas);
                     opened.setQuotas(tuning.quotas());
                     StorageQueue queue = opened.queue(
+                            loop,
                             storeThread,
                             settings.memory().queueBytes(),
                             config.quorum().maxTimeoutMs());

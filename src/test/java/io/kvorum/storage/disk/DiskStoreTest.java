@@ -12,6 +12,7 @@ import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.MemoryStore;
+import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.storage.table.Selection;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.Walk;
@@ -85,7 +86,7 @@ class DiskStoreTest {
     @Test
     void small_records_are_read_without_the_large_ones_between_them() throws IOException {
         String large = "v".repeat(100_000);
-        List<String> keys = IntStream.range(100, 100 + KeyRun.MIN_KEYS)
+        List<String> keys = IntStream.range(100, 100 + Prefetcher.MIN_SCANNED_KEYS)
                 .mapToObj(i -> "k" + i)
                 .toList();
         store.putAll(keys.stream()
