@@ -26,6 +26,8 @@ import java.util.function.Function;
 public final class Batch {
     /** The maximum number of items that wait for their own response, or for that of an earlier item. */
     static final int MAX = 256;
+    /** The same for a bulk load, whose items then share fewer calls to the replicas, and fewer fsyncs. */
+    static final int MAX_IN_BACKGROUND = 1_024;
     /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
     private static final long MAX_BYTES = 4L << 20;
 
@@ -75,6 +77,11 @@ public final class Batch {
          */
         default boolean keepsOrder() {
             return true;
+        }
+
+        /** Whether the batch is part of a bulk load, which values throughput over the latency of an item. */
+        default boolean isBackground() {
+            return false;
         }
     }
 
@@ -159,7 +166,7 @@ public final class Batch {
 
     private boolean hasRoom() {
         return !stopped
-                && places.size() < MAX
+                && places.size() < (transport.isBackground() ? MAX_IN_BACKGROUND : MAX)
                 && (places.isEmpty() || bytes + expected < MAX_BYTES)
                 && transport.hasRoom();
     }

@@ -47,6 +47,9 @@ final class ListCoordination {
     /** The maximum total size of a page's keys and values. A single entry may exceed it. */
     static final int MAX_BYTES = 1 << 20;
 
+    /** The same for a backup. Each page costs a round of calls to the members, whatever its size. */
+    private static final int MAX_BACKUP_BYTES = 4 << 20;
+
     private static final int MAX_KEYS = 10_000;
     /** The overhead of a key in transit, in addition to its text. */
     private static final long ENTRY_BYTES = 64;
@@ -61,6 +64,7 @@ final class ListCoordination {
     private final Cluster cluster;
     private final Shared shared;
     private final int limit;
+    private final int maxBytes;
     private final KeyProbe probe;
     private final List<ListEntry> entries = new ArrayList<>();
     private final Promise<ListAnswer> answer = Promise.promise();
@@ -93,6 +97,7 @@ final class ListCoordination {
         this.cluster = cluster;
         this.shared = shared;
         this.limit = Math.min(request.limit(), MAX_KEYS);
+        this.maxBytes = request.known() == null ? MAX_BYTES : MAX_BACKUP_BYTES;
         this.after = request.after();
         this.probe = new KeyProbe(cluster.layout(), this::ask, this::readByQuorum);
     }
@@ -108,8 +113,8 @@ final class ListCoordination {
     }
 
     Future<ListAnswer> start() {
-        long maxBytes = request.values() ? MAX_BYTES : Math.min(MAX_BYTES, 4 * ENTRY_BYTES * limit);
-        return shared.turns().take(maxBytes, request.deadlineNanos(), () -> {
+        long expectedBytes = request.values() ? maxBytes : Math.min(maxBytes, 4 * ENTRY_BYTES * limit);
+        return shared.turns().take(expectedBytes, request.deadlineNanos(), () -> {
             // The calls to the members end at the deadline, but a response that names a newer member list may still
             // have to wait until this node has learned that list.
             Scheduler.Cancellable alarm =
@@ -129,7 +134,7 @@ final class ListCoordination {
                 request.prefix(),
                 after,
                 share(limit - entries.size(), asOf),
-                MAX_BYTES - bytes,
+                maxBytes - bytes,
                 request.directory(),
                 request.values(),
                 request.known());
@@ -188,7 +193,7 @@ final class ListCoordination {
     /** Resolves as many candidates to entries as fit into the page. */
     private Future<Found> read(ListTally.Part part) {
         List<Future<ListEntry>> reads = new ArrayList<>();
-        long room = MAX_BYTES - bytes;
+        long room = maxBytes - bytes;
         String last = part.upTo() == null || isPastEnd(part.upTo()) ? null : part.upTo();
         boolean fills = false;
         List<ListCandidate> candidates = ListCandidate.of(part, request.directory());

@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 /** The chunks of a response body, collected in one buffer. A body that arrives in one chunk is not copied. Confined to one context. */
 final class ResponseBody {
     /** The maximum buffer that is allocated up front. A larger body grows its buffer as it arrives. */
-    private static final int MAX_RESERVED_BYTES = 4 << 20;
+    private static final int MAX_RESERVED_BYTES = 8 << 20;
 
     private final long declaredLength;
 

@@ -64,6 +64,7 @@ final class BatchAnswer implements Batch.Transport {
     /** No item starts before this has completed. */
     private Future<Void> released = Future.succeededFuture();
 
+    private boolean isBackground;
     private boolean begun;
     private boolean closed;
 
@@ -84,9 +85,15 @@ final class BatchAnswer implements Batch.Transport {
         scheduler = loop;
     }
 
-    /** Delays the first item. Call it before {@link #run}. */
-    void holdUntil(Future<Void> release) {
+    /** Makes the batch part of a bulk load, whose first item waits for the release. Call it before {@link #run}. */
+    void runInBackground(Future<Void> release) {
         released = release;
+        isBackground = true;
+    }
+
+    @Override
+    public boolean isBackground() {
+        return isBackground;
     }
 
     @Override

@@ -130,7 +130,7 @@ public final class BatchRoutes {
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
         }
         if ("true".equals(exchange.header(BACKGROUND))) {
-            answer.holdUntil(gateway.awaitCompaction());
+            answer.runInBackground(gateway.awaitCompaction());
         }
         exchange.whenGone(answer::stop);
         return answer;

@@ -110,7 +110,7 @@ class BatchAnswerTest {
     void no_item_starts_while_a_batch_is_held() {
         BatchAnswer batch = batch();
         Promise<Void> release = Promise.promise();
-        batch.holdUntil(release.future());
+        batch.runInBackground(release.future());
         batch.run(new Reads(3));
         batch.advance();
         assertThat(asked).isEmpty();
@@ -119,10 +119,20 @@ class BatchAnswerTest {
     }
 
     @Test
+    void a_bulk_load_runs_more_items_at_once_and_still_yields_the_loop() {
+        BatchAnswer batch = batch();
+        batch.runInBackground(Future.succeededFuture());
+        batch.run(new Reads(5_000));
+        assertThat(asked).hasSize(256);
+        runAllLater();
+        assertThat(asked).hasSize(1_024);
+    }
+
+    @Test
     void a_held_batch_ends_when_its_client_leaves() {
         BatchAnswer batch = batch();
         Promise<Void> release = Promise.promise();
-        batch.holdUntil(release.future());
+        batch.runInBackground(release.future());
         Future<Answer> answer = batch.run(new Reads(3));
         batch.stop();
         assertThat(answer.isComplete()).isTrue();
