@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /** One {@code --wait}: its time limit, its pauses, and what it tells meanwhile on stderr. */
 final class Waiting implements AutoCloseable {
-    private static final long PAUSE_MILLIS = 500;
+    private static final long FIRST_PAUSE_MILLIS = 500;
+    /** Each look asks every member, so a long wait looks less often. */
+    private static final long LONGEST_PAUSE_MILLIS = 2_000;
+
     private static final long REMINDER_MILLIS = 5_000;
 
     /** How long a change that needs a member which is down waits for its restart, but at most half of the time limit. */
@@ -22,6 +25,7 @@ final class Waiting implements AutoCloseable {
     private final Session session;
     private final WaitLimit limit;
     private final HighestShares shares = new HighestShares();
+    private long pauseMillis = FIRST_PAUSE_MILLIS;
     private Future<Void> reminder = Future.succeededFuture();
 
     /** How many columns the line of progress takes on the screen. */
@@ -96,7 +100,8 @@ final class Waiting implements AutoCloseable {
     }
 
     private void rest() {
-        session.await(session.vertx().timer(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+        session.await(session.vertx().timer(pauseMillis, TimeUnit.MILLISECONDS));
+        pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis + pauseMillis / 20);
     }
 
     private void tell(String sentence) {
