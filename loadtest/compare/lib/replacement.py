@@ -79,8 +79,12 @@ class Replaced(Cassandra3):
 
     def compare(self, documents: Documents) -> None:
         """With the other nodes gone, the new one can answer only from its own files."""
+        log, others = self.servers[-1].log, len(self.servers) - 1
+        logged = len(log.read_text())
         while len(self.servers) > 1:
             self.servers.pop(0).kill()
+        # Until then it sends some reads to the dead nodes, and those time out.
+        self.meter().until("the other nodes to count as down", lambda: log.read_text()[logged:].count("is now DOWN") >= others)
         found = bytearray(documents.count)
         with ended(start_client(self.client("print", REPLACED), stdout=subprocess.PIPE)) as client:
             for line in lines_of(client, PATIENCE_SECONDS):
