@@ -28,6 +28,7 @@ NEWCOMER = 3
 WRITERS = 3
 # The load is not measured, and the nodes stop cleanly after it.
 LOAD_SETTINGS = ("wal.fsync=interval", "log.requests=errors", "quorum.peerTimeoutMs=5000")
+LOAD_HEADERS = {"Content-Type": "application/json", "X-Kvorum-Background": "true"}
 IDLE_CORES = 0.05
 # Each is 0 when a node has nothing left to do, apart from cleanup and compactions.
 PENDING = ("transfer_pending", "move_pending", "nodes_joining", "voters_pending", "antientropy_due", "redelivery_waiting")
@@ -217,7 +218,7 @@ class DiskCluster(Kvorum3):
         keys = map(self.documents.key, ranks)
         writes = [b'{"key":"%b","value":%b}' % (key, self.documents.value(rank, key)) for rank, key in zip(ranks, keys, strict=True)]
         for _ in range(PATIENCE_SECONDS):
-            body = self.post(0, "/kv?w=all&timeoutMs=30000", b"[%b]" % b",".join(writes), {"Content-Type": "application/json"})
+            body = self.post(0, "/kv?w=all&timeoutMs=30000", b"[%b]" % b",".join(writes), LOAD_HEADERS)
             if body.count(b'"status":200') == len(writes):
                 return
             refused = [(write, answer) for write, answer in zip(writes, json.loads(body), strict=True) if answer["status"] != 200]
