@@ -50,6 +50,9 @@ final class ListCoordination {
     /** The same for a backup. Each page costs a round of calls to the members, whatever its size. */
     private static final int MAX_BACKUP_BYTES = 4 << 20;
 
+    /** So that {@link PageTurns} admits other lists beside a backup's page, also on a small heap. */
+    private static final int BACKUP_PART_OF_READS = 48;
+
     private static final int MAX_KEYS = 10_000;
     /** The overhead of a key in transit, in addition to its text. */
     private static final long ENTRY_BYTES = 64;
@@ -97,9 +100,15 @@ final class ListCoordination {
         this.cluster = cluster;
         this.shared = shared;
         this.limit = Math.min(request.limit(), MAX_KEYS);
-        this.maxBytes = request.known() == null ? MAX_BYTES : MAX_BACKUP_BYTES;
+        this.maxBytes = request.known() == null
+                ? MAX_BYTES
+                : backupBytes(settings.readBytes().getAsLong());
         this.after = request.after();
         this.probe = new KeyProbe(cluster.layout(), this::ask, this::readByQuorum);
+    }
+
+    static int backupBytes(long readBytes) {
+        return (int) Math.max(MAX_BYTES, Math.min(MAX_BACKUP_BYTES, readBytes / BACKUP_PART_OF_READS));
     }
 
     /**

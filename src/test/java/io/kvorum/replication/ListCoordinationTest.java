@@ -172,6 +172,13 @@ class ListCoordinationTest {
     }
 
     @Test
+    void a_backup_gets_larger_pages_only_where_other_lists_still_fit_beside_them() {
+        assertThat(ListCoordination.backupBytes(32L << 20)).isEqualTo(ListCoordination.MAX_BYTES);
+        assertThat(ListCoordination.backupBytes(96L << 20)).isEqualTo(2 << 20);
+        assertThat(ListCoordination.backupBytes(Long.MAX_VALUE)).isEqualTo(4 << 20);
+    }
+
+    @Test
     void a_dead_member_is_done_without_and_two_are_too_many() {
         put("k", "v");
         replicas.failing.put("node2", FailureCode.UNAVAILABLE);

@@ -20,10 +20,10 @@ import java.util.List;
  * lines that they lack.
  */
 public final class Predecessor implements Closeable {
-    /** A node lists about this many keys in two steps. */
-    static final int WINDOW_KEYS = 8_000;
+    /** A node lists about this many keys in one step. */
+    static final int WINDOW_KEYS = 4_000;
 
-    private static final int WINDOW_BYTES = 12 << 20;
+    private static final int WINDOW_BYTES = 4 << 20;
 
     /** Those that have not ended. The first one is being read. */
     private final Deque<Path> files;

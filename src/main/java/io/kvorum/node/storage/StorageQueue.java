@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -152,11 +153,25 @@ public final class StorageQueue {
             return;
         }
         List<Waiting> run = List.copyOf(ascending);
-        prefetcher.keys(run.stream().map(Waiting::key).toList(), () -> run.forEach(this::removeObstacle));
+        List<String> keys = run.stream().map(Waiting::key).toList();
+        afterPrefetch(then -> prefetcher.scan(keys, then), () -> run.forEach(this::prefetch));
     }
 
     private void prefetch(Waiting waiting) {
-        prefetcher.keys(waiting.demand.keys(), () -> removeObstacle(waiting));
+        afterPrefetch(then -> prefetcher.keys(waiting.demand.keys(), then), () -> removeObstacle(waiting));
+    }
+
+    /** Goes on even if the prefetch throws, which would otherwise strand all requests that arrived with it. */
+    private static void afterPrefetch(Consumer<Runnable> prefetch, Runnable next) {
+        Promise<Void> ended = Promise.promise();
+        ended.future().onComplete(unused -> next.run());
+        try {
+            prefetch.accept(ended::tryComplete);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            if (!ended.tryComplete()) {
+                throw e;
+            }
+        }
     }
 
     private void placeBehindPredecessors(Waiting waiting) {

@@ -56,14 +56,22 @@ final class TablePrefetcher implements Prefetcher {
 
     @Override
     public void keys(Collection<String> keys, Runnable then) {
-        List<List<String>> runs = keys.size() < MIN_SCANNED_KEYS
-                ? List.of()
-                : KeyRun.among(keys.stream().filter(key -> !cache.contains(key)).toList());
-        if (runs.isEmpty()) {
+        if (keys.size() < MIN_SCANNED_KEYS) {
             lookUp(keys, then);
+        } else {
+            scan(keys, () -> lookUp(keys, then));
+        }
+    }
+
+    @Override
+    public void scan(Collection<String> keys, Runnable then) {
+        List<List<String>> runs =
+                KeyRun.among(keys.stream().filter(key -> !cache.contains(key)).toList());
+        if (runs.isEmpty()) {
+            then.run();
             return;
         }
-        Runnable afterRun = afterAll(runs.size(), () -> lookUp(keys, then));
+        Runnable afterRun = afterAll(runs.size(), then);
         for (List<String> run : runs) {
             load(run, () -> new KeyRun(run, MAX_SCANNED_BYTES / runs.size()).read(table), afterRun);
         }

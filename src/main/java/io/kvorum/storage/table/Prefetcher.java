@@ -32,6 +32,11 @@ public interface Prefetcher {
         then.run();
     }
 
+    /** Prefetches as many of these ascending keys as one short scan finds. {@link #keys} is then quick for those. */
+    default void scan(Collection<String> keys, Runnable then) {
+        then.run();
+    }
+
     /** Prefetches for {@link Store#list}, and hands over the page. */
     default void list(
             String prefix,

@@ -29,6 +29,14 @@ class StorageQueueTest {
     private final Prefetcher prefetcher = new Prefetcher() {
         @Override
         public void keys(Collection<String> keys, Runnable then) {
+            if (keys.contains("unreadable")) {
+                throw new OutOfMemoryError();
+            }
+            prefetches.add(then);
+        }
+
+        @Override
+        public void scan(Collection<String> keys, Runnable then) {
             prefetches.add(then);
         }
     };
@@ -74,7 +82,7 @@ class StorageQueueTest {
     }
 
     @Test
-    void requests_that_arrive_together_share_a_prefetch_only_in_a_long_ascending_run() {
+    void requests_that_arrive_together_share_a_scan_only_in_a_long_ascending_run() {
         List<Runnable> soon = new ArrayList<>();
         StorageQueue gathering = queueOn((delayMillis, task) -> {
             soon.add(task);
@@ -94,7 +102,15 @@ class StorageQueueTest {
 
         answered.clear();
         prefetches.get(0).run();
+        assertThat(answered).isEmpty();
+        prefetches.subList(4, prefetches.size()).forEach(Runnable::run);
         assertThat(answered).containsAll(run).containsSubsequence(fetch("k100"), fetch("k100", "z"));
+    }
+
+    @Test
+    void a_request_whose_prefetch_throws_runs_without_it() {
+        queue.handle(fetch("unreadable"));
+        assertThat(answered).containsExactly(fetch("unreadable"));
     }
 
     @Test
