@@ -203,6 +203,7 @@ final class StoreWalks {
             });
         }
 
+        /** A page with less than one and a half slices' worth of records takes another slice. */
         boolean hasRoomForSlice() {
             return joinsSlices
                     && !isDigested
