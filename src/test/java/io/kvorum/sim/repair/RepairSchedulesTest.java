@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What anti-entropy and transfers cost, and when a transfer must not resume. Nodes with even numbers keep their records on disk. */
 class RepairSchedulesTest {
     private static final int PAGES = 15;
+    /** A source with its records on disk sends two slices in each page. */
+    private static final int PAGES_FROM_DISK = (PAGES + 1) / 2;
+
     private static final List<String> KEYS = IntStream.range(0, PAGES * Tuning.PAGE_RECORDS)
             .mapToObj(i -> "key" + i)
             .toList();
@@ -142,7 +145,7 @@ class RepairSchedulesTest {
     /** A call that is held until it has timed out still reaches the source, and only its answer is lost. */
     private void cutThreeTimes() {
         for (int cut = 0; cut < 3; cut++) {
-            awaitPages(3);
+            awaitPages(2);
             script.hold(".* transfer");
             script.pass(CUT_MILLIS);
             script.release();
@@ -160,7 +163,8 @@ class RepairSchedulesTest {
         cutThreeTimes();
 
         assertReceivesAll(receiver);
-        assertThat(pages() - before).isBetween((long) PAGES, PAGES + 1L);
+        long expected = receiver == 1 ? PAGES_FROM_DISK : PAGES;
+        assertThat(pages() - before).isBetween(expected, expected + 1);
         script.cluster().coverage().requireAll("transfer page repeated");
     }
 
@@ -176,7 +180,8 @@ class RepairSchedulesTest {
 
         script.awaitMembers(1, 2, 4);
         assertReceivesAll(4);
-        assertThat(pages() - before).isBetween(3L * PAGES, 3L * (PAGES + 1));
+        long expected = 2L * PAGES + PAGES_FROM_DISK;
+        assertThat(pages() - before).isBetween(expected, expected + 3);
     }
 
     @Test
