@@ -36,13 +36,15 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     private final Vertx vertx;
     private final KvClient client;
     private final Queues queues;
+    private final MapCodec codec;
     private final String name;
     private final Namespace namespace;
 
-    KvAsyncMap(Vertx vertx, KvClient client, Queues queues, String name) {
+    KvAsyncMap(Vertx vertx, KvClient client, Queues queues, MapCodec codec, String name) {
         this.vertx = vertx;
         this.client = client;
         this.queues = queues;
+        this.codec = codec;
         this.name = name;
         this.namespace = new Namespace(client, "map", name);
     }
@@ -57,12 +59,12 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<Void> put(K key, V value) {
-        return put(stored(key), MapCodec.encode(value), PutOptions.DEFAULT);
+        return put(stored(key), codec.encode(value), PutOptions.DEFAULT);
     }
 
     @Override
     public Future<Void> put(K key, V value, long ttl) {
-        return put(stored(key), MapCodec.encode(value), ending(ttl));
+        return put(stored(key), codec.encode(value), ending(ttl));
     }
 
     private Future<Void> put(String stored, Value value, PutOptions options) {
@@ -72,13 +74,13 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<V> putIfAbsent(K key, V value) {
-        return swap(key, Objects::isNull, MapCodec.encode(value), PutOptions.DEFAULT)
+        return swap(key, Objects::isNull, codec.encode(value), PutOptions.DEFAULT)
                 .map(this::decode);
     }
 
     @Override
     public Future<V> putIfAbsent(K key, V value, long ttl) {
-        return swap(key, Objects::isNull, MapCodec.encode(value), ending(ttl)).map(this::decode);
+        return swap(key, Objects::isNull, codec.encode(value), ending(ttl)).map(this::decode);
     }
 
     @Override
@@ -93,23 +95,23 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<V> replace(K key, V value) {
-        return swap(key, Objects::nonNull, MapCodec.encode(value), PutOptions.DEFAULT)
+        return swap(key, Objects::nonNull, codec.encode(value), PutOptions.DEFAULT)
                 .map(this::decode);
     }
 
     @Override
     public Future<V> replace(K key, V value, long ttl) {
-        return swap(key, Objects::nonNull, MapCodec.encode(value), ending(ttl)).map(this::decode);
+        return swap(key, Objects::nonNull, codec.encode(value), ending(ttl)).map(this::decode);
     }
 
     @Override
     public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
-        return swapIfEqual(key, oldValue, MapCodec.encode(newValue), PutOptions.DEFAULT);
+        return swapIfEqual(key, oldValue, codec.encode(newValue), PutOptions.DEFAULT);
     }
 
     @Override
     public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
-        return swapIfEqual(key, oldValue, MapCodec.encode(newValue), ending(ttl));
+        return swapIfEqual(key, oldValue, codec.encode(newValue), ending(ttl));
     }
 
     @Override
@@ -155,8 +157,8 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     }
 
     private Future<Boolean> swapIfEqual(K key, V expected, Value next, PutOptions options) {
-        Value encoded = MapCodec.encode(expected);
-        Predicate<Value> isEqual = found -> found != null && MapCodec.same(found, encoded);
+        Value encoded = codec.encode(expected);
+        Predicate<Value> isEqual = found -> found != null && codec.same(found, encoded);
         return swap(key, isEqual, next, options).map(isEqual::test);
     }
 
@@ -199,16 +201,16 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     }
 
     private String stored(K key) {
-        return namespace.key(MapCodec.encodeKey(key));
+        return namespace.key(codec.encodeKey(key));
     }
 
     @SuppressWarnings("unchecked") // the caller says what a map holds, as in Vert.x
     private K keyOf(KeyEntry entry) {
-        return (K) MapCodec.decodeKey(namespace.member(entry));
+        return (K) codec.decodeKey(namespace.member(entry));
     }
 
     @SuppressWarnings("unchecked") // the caller says what a map holds, as in Vert.x
     private V decode(Value value) {
-        return value == null ? null : (V) MapCodec.decode(value);
+        return value == null ? null : (V) codec.decode(value);
     }
 }

@@ -12,6 +12,7 @@ import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,13 +35,15 @@ public final class KvSharedData implements SharedData {
     private final LockOptions lockOptions;
     private final Consumer<Future<Void>> finishBeforeClose;
     private final Function<Confinement, Callbacks> callbacks;
+    private final MapCodec codec;
 
     private KvSharedData(
             Vertx vertx,
             KvClient client,
             LockOptions lockOptions,
             Consumer<Future<Void>> finishBeforeClose,
-            Function<Confinement, Callbacks> callbacks) {
+            Function<Confinement, Callbacks> callbacks,
+            MapCodec codec) {
         this.vertx = vertx;
         this.client = client;
         this.queues = Queues.of(vertx);
@@ -49,6 +52,7 @@ public final class KvSharedData implements SharedData {
         this.lockOptions = lockOptions;
         this.finishBeforeClose = finishBeforeClose;
         this.callbacks = callbacks;
+        this.codec = codec;
     }
 
     /**
@@ -66,7 +70,8 @@ public final class KvSharedData implements SharedData {
                 Objects.requireNonNull(client, "client"),
                 Objects.requireNonNull(lockOptions, "lockOptions"),
                 release -> {},
-                loop -> Callbacks.on(vertx.getOrCreateContext(), loop));
+                loop -> Callbacks.on(vertx.getOrCreateContext(), loop),
+                MapCodec.DEFAULT);
     }
 
     /**
@@ -80,7 +85,21 @@ public final class KvSharedData implements SharedData {
                 connection.client(),
                 LockOptions.DEFAULT,
                 connection.async()::stage,
-                loop -> Callbacks.onOwnThread(connection, loop));
+                loop -> Callbacks.onOwnThread(connection, loop),
+                MapCodec.DEFAULT);
+    }
+
+    /**
+     * Returns a copy whose maps also store {@link java.io.Serializable} objects of the named classes, by Java
+     * serialization. The JDK's usual data classes are then allowed too. Whoever can write a map's keys can make its
+     * readers deserialize these classes, so name only plain data.
+     *
+     * @param names each a class ({@code com.shop.Cart}), a package ({@code com.shop.*}), or a package with its
+     *     subpackages ({@code com.shop.**}). With none, Java serialization is off, which is the default
+     * @throws IllegalArgumentException if a name has none of these forms
+     */
+    public KvSharedData allowedClasses(List<String> names) {
+        return new KvSharedData(vertx, client, lockOptions, finishBeforeClose, callbacks, new MapCodec(names));
     }
 
     /** Acquires a lock with the default options; see {@link #lock(String, LockOptions)}. */
@@ -152,11 +171,12 @@ public final class KvSharedData implements SharedData {
 
     /**
      * Returns a map whose entries are stored in the keys {@code map:NAME:KEY}. It rejects objects that would need Java
-     * serialization.
+     * serialization, except those of {@link #allowedClasses}.
      */
     @Override
     public <K, V> Future<AsyncMap<K, V>> getAsyncMap(String name) {
-        return Future.succeededFuture(new KvAsyncMap<>(vertx, client, queues, Objects.requireNonNull(name, "name")));
+        return Future.succeededFuture(
+                new KvAsyncMap<>(vertx, client, queues, codec, Objects.requireNonNull(name, "name")));
     }
 
     @Override

@@ -8,25 +8,35 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 
-/**
- * How the keys and values of a map are stored, so that each comes back as the type that it was. Java serialization is not used: with it,
- * whoever can write a key could run code in every reader.
- */
+/** How the keys and values of a map are stored, so that each comes back as the type that it was. */
 final class MapCodec {
     private static final String TYPE = "application/vnd.kvorum.";
     private static final String BYTES = TYPE + "bytes";
     private static final String OBJECT = TYPE + "cluster-serializable";
+    private static final String SERIALIZED = TYPE + "serializable";
+    private static final String BUFFER = "application/octet-stream";
 
     /** Begins a key that names its type, as in {@code ~long:7}. */
     private static final String TYPED = "~";
+
+    private static final String JSON_KEY = TYPED + "json:";
+
+    /** The tags of keys that are stored in Base64, by the content type that they would have as values. */
+    private static final Map<String, String> BINARY_TAGS =
+            Map.of(BUFFER, "buffer", BYTES, "bytes", OBJECT, "cluster-serializable", SERIALIZED, "serializable");
 
     /** A type that is stored as its {@code toString()}. The tags are part of what is stored. */
     private record Scalar(String tag, Class<?> type, Function<String, Object> parser) {}
@@ -46,26 +56,62 @@ final class MapCodec {
             new Scalar("uuid", UUID.class, UUID::fromString),
             new Scalar("instant", Instant.class, Instant::parse));
 
-    private MapCodec() {}
+    /** Stores no object that needs Java serialization. */
+    static final MapCodec DEFAULT = new MapCodec(List.of());
 
-    static String encodeKey(Object key) {
+    private final JavaSerialization serialization;
+
+    MapCodec(List<String> allowedClasses) {
+        this.serialization = new JavaSerialization(allowedClasses);
+    }
+
+    String encodeKey(Object key) {
         if (key instanceof String text && !text.startsWith(TYPED)) {
             return text;
         }
-        return TYPED + tag(key, "A map key must be a String, number, Boolean, Character, UUID or Instant") + ":" + key;
+        if (key instanceof JsonObject || key instanceof JsonArray) {
+            return JSON_KEY + Json.encode(sorted(Json.decodeValue(Json.encode(key))));
+        }
+        return scalar(key).map(scalar -> TYPED + scalar.tag() + ":" + key).orElseGet(() -> {
+            Value value = encode(key);
+            return TYPED + BINARY_TAGS.get(value.contentType()) + ":"
+                    + Base64.getUrlEncoder().withoutPadding().encodeToString(value.bytes());
+        });
     }
 
-    static Object decodeKey(String text) {
+    /** Equal JSON objects must be the same key, whatever the order of their members. */
+    private static Object sorted(Object json) {
+        if (json instanceof JsonObject object) {
+            Map<String, Object> members = new TreeMap<>();
+            object.forEach(member -> members.put(member.getKey(), sorted(member.getValue())));
+            return new JsonObject(members);
+        }
+        return json instanceof JsonArray array
+                ? new JsonArray(array.stream().map(MapCodec::sorted).toList())
+                : json;
+    }
+
+    Object decodeKey(String text) {
+        if (text.startsWith(JSON_KEY)) {
+            return Json.decodeValue(text.substring(JSON_KEY.length()));
+        }
         for (Scalar scalar : SCALARS) {
             String start = TYPED + scalar.tag() + ":";
             if (text.startsWith(start)) {
                 return scalar.parser().apply(text.substring(start.length()));
             }
         }
+        for (Map.Entry<String, String> binary : BINARY_TAGS.entrySet()) {
+            String start = TYPED + binary.getValue() + ":";
+            if (text.startsWith(start)) {
+                return decode(
+                        new Value(Base64.getUrlDecoder().decode(text.substring(start.length())), binary.getKey()));
+            }
+        }
         return text;
     }
 
-    static Value encode(Object value) {
+    Value encode(Object value) {
         if (value instanceof String text) {
             return Value.text(text);
         }
@@ -73,7 +119,7 @@ final class MapCodec {
             return Value.json(Json.encode(value));
         }
         if (value instanceof Buffer buffer) {
-            return new Value(buffer.getBytes(), "application/octet-stream");
+            return new Value(buffer.getBytes(), BUFFER);
         }
         if (value instanceof byte[] bytes) {
             return new Value(bytes.clone(), BYTES);
@@ -81,16 +127,23 @@ final class MapCodec {
         if (value instanceof ClusterSerializable object) {
             return encodeObject(object);
         }
-        String tag = tag(
-                value,
-                "A map value must be a String, number, Boolean, Character, UUID, Instant,"
-                        + " JsonObject (see JsonObject.mapFrom), JsonArray, Buffer, byte[] or"
-                        + " ClusterSerializable");
-        return new Value(Value.text(value.toString()).bytes(), TYPE + tag);
+        Optional<Scalar> scalar = scalar(value);
+        if (scalar.isPresent()) {
+            return new Value(
+                    Value.text(value.toString()).bytes(), TYPE + scalar.get().tag());
+        }
+        if (value instanceof Serializable && serialization.isOn()) {
+            return new Value(serialization.serialize(value), SERIALIZED);
+        }
+        throw new IllegalArgumentException(
+                "A map's keys and values must each be a String, number, Boolean, Character, UUID,"
+                        + " Instant, JsonObject (see JsonObject.mapFrom), JsonArray, Buffer, byte[], ClusterSerializable, or"
+                        + " Serializable and named in allowedClasses, got "
+                        + (value == null ? "null" : value.getClass().getName()));
     }
 
     /** What another program stored with a content type of its own comes as a {@link Buffer}. */
-    static Object decode(Value value) {
+    Object decode(Value value) {
         String type = value.contentType();
         if (value.isJson()) {
             return Json.decodeValue(value.asText());
@@ -101,6 +154,7 @@ final class MapCodec {
         return switch (type) {
             case BYTES -> value.bytes();
             case OBJECT -> decodeObject(Buffer.buffer(value.bytes()));
+            case SERIALIZED -> serialization.deserialize(value.bytes());
             default ->
                 SCALARS.stream()
                         .filter(scalar -> type.equals(TYPE + scalar.tag()))
@@ -111,17 +165,14 @@ final class MapCodec {
     }
 
     /** Bytes alone would not do, because equal JSON objects may have their members in another order. */
-    static boolean same(Value one, Value other) {
+    boolean same(Value one, Value other) {
         return one.equals(other) || Objects.equals(decode(one), decode(other));
     }
 
-    private static String tag(Object object, String expected) {
+    private static Optional<Scalar> scalar(Object object) {
         return SCALARS.stream()
                 .filter(scalar -> scalar.type().isInstance(object))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(expected + ", got "
-                        + (object == null ? "null" : object.getClass().getName())))
-                .tag();
+                .findFirst();
     }
 
     private static Value encodeObject(ClusterSerializable object) {
@@ -136,9 +187,7 @@ final class MapCodec {
 
     private static Object decodeObject(Buffer buffer) {
         int end = Short.BYTES + buffer.getUnsignedShort(0);
-        ClassLoader loader = Objects.requireNonNullElse(
-                Thread.currentThread().getContextClassLoader(), MapCodec.class.getClassLoader());
-        ClusterSerializable object = instantiate(buffer.getString(Short.BYTES, end), loader);
+        ClusterSerializable object = instantiate(buffer.getString(Short.BYTES, end), JavaSerialization.classLoader());
         object.readFromBuffer(end, buffer);
         return object;
     }

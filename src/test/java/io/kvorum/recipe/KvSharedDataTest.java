@@ -33,8 +33,10 @@ import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.ClusterSerializable;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.junit5.VertxExtension;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +58,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Public for the class that a map has to construct. */
 @ExtendWith(VertxExtension.class)
@@ -161,6 +164,65 @@ public class KvSharedDataTest {
                         new Value(named, "application/vnd.kvorum.cluster-serializable"),
                         PutOptions.DEFAULT));
         assertThat(failure(map.get("k"), IllegalArgumentException.class)).hasCauseInstanceOf(ClassCastException.class);
+    }
+
+    record Cart(String owner, Object content) implements Serializable {}
+
+    record Coupon(int percent) implements Serializable {}
+
+    @Test
+    void only_allowed_classes_are_serialized_and_deserialized() {
+        AsyncMap<Object, Object> carts =
+                await(shared.allowedClasses(List.of(Cart.class.getName())).getAsyncMap("carts"));
+        AsyncMap<Object, Object> all =
+                await(shared.allowedClasses(List.of("io.kvorum.recipe.*")).getAsyncMap("carts"));
+        Cart plain = new Cart("Ada", List.of(1, Instant.EPOCH, "tea"));
+        Cart withCoupon = new Cart("Eve", new Coupon(10));
+
+        await(carts.put("plain", plain));
+        await(all.put("coupon", withCoupon));
+
+        assertThat(await(carts.get("plain"))).isEqualTo(plain);
+        assertThat(await(all.get("coupon"))).isEqualTo(withCoupon);
+        assertThatThrownBy(() -> carts.put("k", withCoupon)).hasMessageContaining("Coupon to allowedClasses");
+        assertThatThrownBy(() -> carts.put("k", new Cart("Bob", new Object()))).hasMessageContaining("NotSerializable");
+        assertThat(failure(carts.get("coupon"), IllegalArgumentException.class))
+                .hasMessageContaining("Coupon to allowedClasses");
+        assertThat(failure(map("carts").get("plain"), IllegalArgumentException.class))
+                .hasMessageContaining("Cart to allowedClasses");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "**", "", "com.*;*", "!com.shop.Cart", "maxdepth=1"})
+    void a_pattern_that_names_no_class_or_package_is_refused(String pattern) {
+        assertThatThrownBy(() -> shared.allowedClasses(List.of(pattern))).hasMessageContaining("com.shop.Cart");
+    }
+
+    @Test
+    void a_short_value_cannot_declare_a_huge_array() {
+        byte[] bytes = new JavaSerialization(List.of("com.shop.*")).serialize(new long[0]);
+        ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, Integer.MAX_VALUE - 8);
+
+        assertThatThrownBy(() -> new JavaSerialization(List.of("com.shop.*")).deserialize(bytes))
+                .hasMessageContaining("more array elements");
+    }
+
+    @Test
+    void objects_are_keys_too() {
+        AsyncMap<Object, Object> map =
+                await(shared.allowedClasses(List.of(Coupon.class.getName())).getAsyncMap("objects"));
+        List<Object> keys = List.of(
+                JsonObject.of("a", 1, "b", JsonArray.of(JsonObject.of("x", null, "y", 2))),
+                JsonArray.of("/", 2),
+                Buffer.buffer(new byte[] {-1, 0}),
+                new Coupon(5),
+                "~json:[]");
+
+        keys.forEach(key -> await(map.put(key, "v")));
+
+        assertThat(await(map.keys())).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(await(map.get(JsonObject.of("b", JsonArray.of(JsonObject.of("y", 2L, "x", null)), "a", 1))))
+                .isEqualTo("v");
     }
 
     @Test
