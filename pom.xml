@@ -22,6 +22,7 @@
     <module>src/modules/embedded</module>
     <module>src/modules/client</module>
     <module>src/modules/spring-boot-starter</module>
+    <module>src/modules/vertx-cluster-manager</module>
   </modules>
 
   <properties>

@@ -1,0 +1,38 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.List;
+
+/**
+ * What a member last said about itself.
+ *
+ * @param sequence grows with each write
+ * @param info where its event bus listens, or null until it does
+ * @param revisions for each of its segments, a revision that the store has acknowledged
+ */
+record Heartbeat(long sequence, NodeInfo info, List<Long> revisions) {
+    static final String PREFIX = MemberList.KEY + "/";
+    static final Heartbeat NONE = new Heartbeat(0, null, List.of());
+
+    static Heartbeat fromJson(JsonObject json) {
+        if (json == null) {
+            return NONE;
+        }
+        NodeInfo info = json.containsKey("host")
+                ? new NodeInfo(json.getString("host"), json.getInteger("port"), json.getJsonObject("metadata"))
+                : null;
+        List<Long> revisions = json.getJsonArray("revisions").stream()
+                .map(revision -> ((Number) revision).longValue())
+                .toList();
+        return new Heartbeat(json.getLong("sequence"), info, revisions);
+    }
+
+    JsonObject toJson() {
+        JsonObject json = JsonObject.of("sequence", sequence, "revisions", new JsonArray(revisions));
+        return info == null
+                ? json
+                : json.put("host", info.host()).put("port", info.port()).put("metadata", info.metadata());
+    }
+}

@@ -1,0 +1,223 @@
+package io.kvorum.vertx.cluster;
+
+import io.kvorum.client.KvClientOptions;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Clusters Vert.x instances through a Kvorum cluster, of which it is a client. Vert.x finds it on the class path, or
+ * takes it from {@code Vertx.builder().withClusterManager}. Each instance serves one Vert.x instance, once.
+ */
+public final class KvorumClusterManager implements ClusterManager {
+    private final Supplier<Settings> source;
+    private final String id = UUID.randomUUID().toString();
+    private final NodeEvents events = new NodeEvents();
+    private final AtomicReference<Session> session = new AtomicReference<>();
+    private volatile RegistrationListener registrationListener = new RegistrationListener() {};
+    private volatile Vertx vertx;
+    private volatile Context context;
+    private volatile Routing routing;
+    private volatile Settings settings;
+    private volatile NodeInfo nodeInfo;
+
+    /**
+     * Creates a manager that reads its settings when it joins, from system properties such as
+     * {@code vertx.kvorum.endpoints} and environment variables such as {@code VERTX_KVORUM_ENDPOINTS}.
+     */
+    public KvorumClusterManager() {
+        // Every Vert.x instance calls this constructor, clustered or not.
+        this.source = () -> Settings.of(null, Settings.collect(System.getenv(), System.getProperties()));
+    }
+
+    /**
+     * Creates a manager with the given settings: those of {@link KvClientOptions#fromJson}, and {@code clusterName},
+     * {@code host}, {@code memberTimeoutMs}, {@code lockLeaseMs} and {@code allowedClasses}.
+     *
+     * @throws IllegalArgumentException if a setting is unknown or invalid
+     */
+    public KvorumClusterManager(JsonObject settings) {
+        Settings checked = Settings.of(null, settings);
+        this.source = () -> checked;
+    }
+
+    /**
+     * Creates a manager whose client has options that JSON cannot express, such as a token supplier.
+     *
+     * @param settings the manager's own settings; see {@link #KvorumClusterManager(JsonObject)}
+     * @throws IllegalArgumentException if a setting is unknown or invalid
+     */
+    public KvorumClusterManager(KvClientOptions client, JsonObject settings) {
+        Settings checked = Settings.of(Objects.requireNonNull(client, "client"), settings);
+        this.source = () -> checked;
+    }
+
+    @Override
+    public synchronized void init(Vertx application) {
+        if (vertx != null) {
+            throw new IllegalStateException(
+                    "This cluster manager already belongs to a Vert.x instance. Create one for each");
+        }
+        vertx = application;
+        context = application.getOrCreateContext();
+    }
+
+    @Override
+    public void join(Completable<Void> joined) {
+        routing = new Routing(context, registrationListener);
+        // The task starts an event loop of the application, which keeps the JVM alive if main() returns meanwhile.
+        context.runOnContext(now -> events.execute(() -> connect(joined)));
+    }
+
+    private void connect(Completable<Void> joined) {
+        Future.succeededFuture()
+                .compose(now -> {
+                    settings = source.get();
+                    session.set(new Session(id, settings, vertx, routing, events));
+                    return session.get().join();
+                })
+                // Behind the events so far, so that getNodes() has the members.
+                .onComplete((ended, failure) ->
+                        events.execute(() -> onContext(joined).complete(ended, failure)));
+    }
+
+    @Override
+    public void leave(Completable<Void> left) {
+        events.close();
+        Session leaving = session.getAndSet(null);
+        if (leaving == null) {
+            left.succeed();
+            return;
+        }
+        // Not on a worker of the application, whose caller may be waiting on the only one.
+        new Thread(
+                        () -> Future.<Void>future(closed -> {
+                                    leaving.close();
+                                    closed.complete();
+                                })
+                                .onComplete(left),
+                        "kvorum-cluster-manager-leave")
+                .start();
+    }
+
+    @Override
+    public boolean isActive() {
+        return session.get() != null;
+    }
+
+    @Override
+    public String getNodeId() {
+        return id;
+    }
+
+    @Override
+    public List<String> getNodes() {
+        return events.nodes();
+    }
+
+    @Override
+    public void nodeListener(NodeListener listener) {
+        events.listener(listener);
+    }
+
+    @Override
+    public String clusterHost() {
+        return settings == null ? null : settings.host();
+    }
+
+    @Override
+    public NodeInfo getNodeInfo() {
+        return nodeInfo;
+    }
+
+    @Override
+    public void setNodeInfo(NodeInfo info, Completable<Void> done) {
+        nodeInfo = info;
+        call(member -> member.listenAt(info)).onComplete(onContext(done));
+    }
+
+    @Override
+    public void getNodeInfo(String nodeId, Completable<NodeInfo> result) {
+        call(member -> member.membership().nodeInfo(nodeId)).onComplete(onContext(result));
+    }
+
+    @Override
+    public void registrationListener(RegistrationListener listener) {
+        registrationListener = listener;
+    }
+
+    @Override
+    public void addRegistration(String address, RegistrationInfo registration, Completable<Void> done) {
+        call(member -> member.subscribe(address, registration)).onComplete(onContext(done));
+    }
+
+    @Override
+    public void removeRegistration(String address, RegistrationInfo registration, Completable<Void> done) {
+        // A member that has left has no subscriptions.
+        call(member -> member.unsubscribe(address, registration))
+                .otherwiseEmpty()
+                .onComplete(onContext(done));
+    }
+
+    @Override
+    public void getRegistrations(String address, Completable<List<RegistrationInfo>> result) {
+        Completable<List<RegistrationInfo>> answer = routing.lookup(address, result);
+        // Answered from the member's event loop, so that no later update can overtake the answer.
+        call(member -> member.subscriptions(address).andThen(found -> answer.succeed(found.result())))
+                .onFailure(answer::fail);
+    }
+
+    @Override
+    public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> result) {
+        active().compose(own -> own.data().<K, V>map(name)).onComplete(result);
+    }
+
+    @Override
+    public <K, V> Map<K, V> getSyncMap(String name) {
+        return active().await().syncMap(name);
+    }
+
+    @Override
+    public void getCounter(String name, Completable<Counter> result) {
+        active().compose(own -> own.data().counter(name)).onComplete(result);
+    }
+
+    /** The lock is a {@link io.kvorum.recipe.KvLock}, which has a fencing token and can tell whether it is still held. */
+    @Override
+    public void getLockWithTimeout(String name, long timeout, Completable<Lock> result) {
+        active().compose(own -> own.data().lock(name, timeout)).onComplete(result);
+    }
+
+    private Future<Session> active() {
+        Session current = session.get();
+        return current != null
+                ? Future.succeededFuture(current)
+                : Future.failedFuture(new IllegalStateException("This Vert.x instance is not a member of the cluster"));
+    }
+
+    private <T> Future<T> call(Function<Member, Future<T>> work) {
+        return active().compose(own -> own.call(work));
+    }
+
+    /** Keeps the application's code off the member's event loop, and results in order with the updates of {@link Routing}. */
+    private <T> Completable<T> onContext(Completable<T> result) {
+        return (value, failure) -> context.runOnContext(now -> result.complete(value, failure));
+    }
+}

@@ -1,0 +1,277 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps this member on the member list and the dead ones off it, and follows the others. The package describes the protocol. */
+final class Membership {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    /** Each lost attempt is another member's change. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    private static final int MAX_JOIN_ROUNDS = 6 * FailureDetector.ROUNDS;
+
+    private final String id;
+    private final long heartbeatMillis;
+    private final Store store;
+    private final Scheduler scheduler;
+    private final Publisher publisher;
+    private final SubscriptionIndex index;
+    private final Consumer<MemberList.Change> listener;
+    private final Coalescer refreshes = new Coalescer(this::read, this::pauseAfterRead);
+    private final FailureDetector detector = new FailureDetector();
+    private final Map<String, Peer> peers = new HashMap<>();
+    private final Promise<Void> joined = Promise.promise();
+    private MemberList list = MemberList.EMPTY;
+    private String etag;
+    private Future<Void> round = Future.succeededFuture();
+    private Future<Void> admission = Future.succeededFuture();
+    private int failedRounds;
+    private boolean hasRead;
+    private boolean hasSeenLife;
+    private boolean isLeaving;
+
+    Membership(
+            String id,
+            long memberTimeoutMillis,
+            Store store,
+            Scheduler scheduler,
+            Publisher publisher,
+            SubscriptionIndex index,
+            Consumer<MemberList.Change> listener) {
+        this.id = id;
+        this.heartbeatMillis = memberTimeoutMillis / FailureDetector.ROUNDS;
+        this.store = store;
+        this.scheduler = scheduler;
+        this.publisher = publisher;
+        this.index = index;
+        this.listener = listener;
+    }
+
+    /** @param beforeFounding runs if no member is alive, before this one becomes the first */
+    Future<Void> join(Supplier<Future<Void>> beforeFounding) {
+        store.watch(MemberList.KEY, this::changed);
+        // The members answer a newcomer's heartbeat with their own. It must know their earlier ones to see that.
+        refresh().onComplete(read -> tick(beforeFounding));
+        scheduler
+                .after(MAX_JOIN_ROUNDS * heartbeatMillis)
+                .onSuccess(late -> joined.tryFail(
+                        "Some of the cluster's keys cannot be read or written. Check `kvorum cluster status`"));
+        return joined.future();
+    }
+
+    Future<Void> leave() {
+        isLeaving = true;
+        joined.tryFail("The cluster manager was closed before it had joined");
+        return Future.join(round, admission)
+                .transform(ended -> change(before -> before.without(List.of(id)), 1))
+                .compose(left -> publisher.withdraw());
+    }
+
+    /** Reads the list and the keys of all members. It fails only if the list cannot be read. */
+    Future<Void> refresh() {
+        return refreshes.run();
+    }
+
+    List<String> members() {
+        return list.members();
+    }
+
+    boolean isStoreFailing() {
+        return failedRounds > 0;
+    }
+
+    /** Also finds a member that has only just joined or was wrongly removed, because its messages need replies. */
+    Future<NodeInfo> nodeInfo(String member) {
+        Peer peer = peers.get(member);
+        if (peer != null && peer.heartbeat().info() != null) {
+            return Future.succeededFuture(peer.heartbeat().info());
+        }
+        return store.get(Heartbeat.PREFIX + member)
+                .map(read -> Heartbeat.fromJson(read.value()).info())
+                .compose(info -> info == null
+                        ? Future.failedFuture(member + " is not a member of the cluster")
+                        : Future.succeededFuture(info));
+    }
+
+    private void tick(Supplier<Future<Void>> beforeFounding) {
+        if (isLeaving) {
+            return;
+        }
+        scheduler.after(heartbeatMillis).onSuccess(due -> tick(beforeFounding));
+        // A slow read must not delay the heartbeat.
+        Future<Void> heartbeat = publisher.publish();
+        if (round.isComplete()) {
+            round = Future.all(heartbeat, refresh())
+                    .compose(read -> removeDead(beforeFounding))
+                    .andThen(this::roundEnded);
+        }
+    }
+
+    private Future<Void> removeDead(Supplier<Future<Void>> beforeFounding) {
+        peers.forEach((member, peer) -> {
+            if (peer.isReadable()) {
+                detector.observe(member, peer.heartbeat().sequence());
+            } else {
+                detector.excuse(member, peer.heartbeat().sequence());
+            }
+        });
+        List<String> dead = detector.dead();
+        MemberList living = list.without(dead);
+        // Without a retry: a list that has changed may hold a member that has come back.
+        String judged = etag;
+        if (isLeaving) {
+            return Future.succeededFuture();
+        } else if (living.members().isEmpty() && !joined.future().isComplete()) {
+            return beforeFounding.get().compose(ready -> replace(judged, living.with(id), dead));
+        }
+        return dead.isEmpty() || !list.members().contains(id)
+                ? Future.succeededFuture()
+                : replace(judged, living, dead);
+    }
+
+    private Future<Void> replace(String expected, MemberList next, List<String> dead) {
+        return store.compareAndSet(MemberList.KEY, expected, next.toJson()).compose(isSet -> {
+            if (isSet && !dead.isEmpty()) {
+                LOG.warn(
+                        "Removed {} from the Vert.x cluster, after {} missed heartbeats", dead, FailureDetector.ROUNDS);
+            }
+            return refresh();
+        });
+    }
+
+    private void roundEnded(AsyncResult<Void> result) {
+        if (result.succeeded()) {
+            if (isStoreFailing()) {
+                LOG.info("The cluster manager can use Kvorum again");
+            }
+            failedRounds = 0;
+            return;
+        }
+        peers.forEach((member, peer) -> detector.excuse(member, peer.heartbeat().sequence()));
+        Throwable cause = result.cause();
+        if (++failedRounds == 1) {
+            LOG.warn(
+                    "The cluster manager cannot use Kvorum, and keeps the members that it knows. {}",
+                    cause.getMessage());
+        }
+        if (failedRounds >= FailureDetector.ROUNDS || store.isPermanent(cause)) {
+            joined.tryFail(cause);
+        }
+    }
+
+    private void changed(String key, JsonObject value) {
+        if (isLeaving) {
+            return;
+        }
+        if (key.equals(MemberList.KEY)) {
+            refresh();
+        } else if (value != null && !key.equals(Heartbeat.PREFIX + id)) {
+            Peer peer = peers.get(key.substring(Heartbeat.PREFIX.length()));
+            if (peer != null) {
+                follow(peer, () -> peer.accept(Heartbeat.fromJson(value))).onComplete(read -> enter());
+            } else if (list.members().contains(id)) {
+                // A newcomer is waiting for a sign of life.
+                publisher.publish();
+            }
+        }
+    }
+
+    private Future<Void> follow(Peer peer, Supplier<Future<Void>> update) {
+        long before = peer.heartbeat().sequence();
+        return update.get()
+                .andThen(read -> hasSeenLife |= before > 0 && peer.heartbeat().sequence() > before);
+    }
+
+    private Future<Void> read() {
+        return store.get(MemberList.KEY).compose(read -> {
+            accept(MemberList.fromJson(read.value()), read.etag());
+            return Future.join(peers.values().stream()
+                            .map(peer -> follow(peer, peer::read))
+                            .toList())
+                    .<Void>mapEmpty()
+                    .otherwiseEmpty()
+                    .andThen(all -> enter());
+        });
+    }
+
+    /** Each of n members reads n keys, so this pause keeps the whole cluster below 10,000 reads a second. */
+    private Future<Void> pauseAfterRead() {
+        return scheduler.after((long) peers.size() * peers.size() / 10);
+    }
+
+    private void accept(MemberList next, String nextEtag) {
+        for (MemberList.Change change : next.since(list)) {
+            hasSeenLife |= hasRead && change.isJoin();
+            listener.accept(change);
+        }
+        for (String member : List.copyOf(peers.keySet())) {
+            if (!next.members().contains(member)) {
+                peers.remove(member).left();
+                detector.forget(member);
+            }
+        }
+        next.members().stream()
+                .filter(member -> !member.equals(id))
+                .forEach(member -> peers.computeIfAbsent(member, added -> new Peer(added, store, index)));
+        if (!hasRead && !peers.isEmpty()) {
+            LOG.info("Joining {} members. If they have all died, this takes the member timeout", peers.size());
+        }
+        hasRead = true;
+        list = next;
+        etag = nextEtag;
+    }
+
+    /** Adds this member to the list, if it belongs there and is missing. */
+    private void enter() {
+        boolean isReturning = joined.future().succeeded();
+        if (list.members().contains(id)) {
+            joined.tryComplete();
+        } else if ((isReturning || hasSeenLife) && admission.isComplete() && !isLeaving) {
+            if (isReturning) {
+                LOG.warn("This member was taken for dead and removed from the Vert.x cluster. It is joining again");
+            }
+            publisher.renew();
+            admission = publisher
+                    .publish()
+                    .compose(written -> change(before -> before.with(id), 1))
+                    .compose(added -> refresh())
+                    .onFailure(cause -> {
+                        if (store.isPermanent(cause)) {
+                            joined.tryFail(cause);
+                        }
+                    });
+        }
+    }
+
+    private Future<Void> change(UnaryOperator<MemberList> change, int attempt) {
+        return store.get(MemberList.KEY)
+                .compose(read -> {
+                    MemberList before = MemberList.fromJson(read.value());
+                    MemberList after = change.apply(before);
+                    return after.equals(before)
+                            ? Future.succeededFuture(true)
+                            : store.compareAndSet(MemberList.KEY, read.etag(), after.toJson());
+                })
+                .compose(isSet -> {
+                    if (isSet) {
+                        return Future.succeededFuture();
+                    }
+                    return attempt < MAX_ATTEMPTS
+                            ? change(change, attempt + 1)
+                            : Future.failedFuture("Other members keep changing the member list");
+                });
+    }
+}

@@ -1,0 +1,160 @@
+package io.kvorum.vertx.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kvorum.vertx.cluster.Segment.Subscription;
+import io.vertx.core.Future;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Writes this member's own keys: its segments and its heartbeat. A write that fails is repeated with the next heartbeat. */
+final class Publisher {
+    private static final long RENEWAL_MILLIS = Store.TTL.toMillis() / 5;
+
+    private final String id;
+    private final Store store;
+    private final Scheduler scheduler;
+    private final Coalescer writes = new Coalescer(this::write);
+    private final List<OwnSegment> segments = new ArrayList<>();
+    private final Deque<OwnSegment> withRoom = new ArrayDeque<>();
+    private final Map<Subscription, OwnSegment> places = new HashMap<>();
+    private NodeInfo info;
+    private long sequence;
+    private long renewedMillis;
+    private boolean isWithdrawn;
+
+    Publisher(String id, Store store, Scheduler scheduler) {
+        this.id = id;
+        this.store = store;
+        this.scheduler = scheduler;
+    }
+
+    /** Succeeds when any member that reads the store would find the subscription. */
+    Future<Void> add(Subscription subscription) {
+        String address = subscription.address();
+        if (address.length() > Segment.MAX_ADDRESS_LENGTH || !UTF_8.newEncoder().canEncode(address)) {
+            return Future.failedFuture(
+                    new IllegalArgumentException("A clustered event bus address must be valid Unicode"
+                            + " of at most " + Segment.MAX_ADDRESS_LENGTH + " characters, got one of "
+                            + address.length()
+                            + ". Use another address, or a local consumer"));
+        }
+        if (withRoom.isEmpty()) {
+            OwnSegment added = new OwnSegment(Segment.key(id, segments.size()));
+            segments.add(added);
+            withRoom.push(added);
+        }
+        OwnSegment segment = withRoom.peek();
+        places.put(subscription, segment);
+        segment.subscriptions.add(subscription);
+        if (segment.isFull()) {
+            withRoom.pop();
+        }
+        return publishChange(segment);
+    }
+
+    Future<Void> remove(Subscription subscription) {
+        OwnSegment segment = places.remove(subscription);
+        if (segment == null) {
+            return Future.succeededFuture();
+        }
+        if (segment.isFull()) {
+            withRoom.push(segment);
+        }
+        segment.subscriptions.remove(subscription);
+        return publishChange(segment);
+    }
+
+    private Future<Void> publishChange(OwnSegment segment) {
+        long revision = ++segment.revision;
+        segment.isDirty = true;
+        return publish()
+                .compose(written ->
+                        segment.stored >= revision ? Future.succeededFuture() : Future.failedFuture(segment.failure));
+    }
+
+    Future<Void> publish(NodeInfo eventBus) {
+        info = eventBus;
+        return publish();
+    }
+
+    /** Writes the changed segments and a heartbeat. Only the heartbeat must succeed: a refused segment does not make a member dead. */
+    Future<Void> publish() {
+        return writes.run();
+    }
+
+    /** Makes the next heartbeat rewrite all segments. */
+    void renew() {
+        renewedMillis = scheduler.wallMillis();
+        segments.forEach(segment -> segment.isDirty = true);
+    }
+
+    /** Deletes the keys, and writes none again. */
+    Future<Void> withdraw() {
+        isWithdrawn = true;
+        return writes.run();
+    }
+
+    private Future<Void> write() {
+        if (isWithdrawn) {
+            return Future.join(Stream.concat(
+                                    segments.stream().map(segment -> segment.key), Stream.of(Heartbeat.PREFIX + id))
+                            .map(store::delete)
+                            .toList())
+                    .mapEmpty();
+        }
+        // By the wall clock, because keys also expire while this machine is suspended.
+        if (Math.abs(scheduler.wallMillis() - renewedMillis) > RENEWAL_MILLIS) {
+            renew();
+        }
+        return Future.join(segments.stream()
+                        .filter(segment -> segment.isDirty)
+                        .map(OwnSegment::write)
+                        .toList())
+                .transform(written -> {
+                    List<Long> revisions =
+                            segments.stream().map(segment -> segment.stored).toList();
+                    return store.put(Heartbeat.PREFIX + id, new Heartbeat(++sequence, info, revisions).toJson());
+                });
+    }
+
+    private final class OwnSegment {
+        private final String key;
+        private final Set<Subscription> subscriptions = new HashSet<>();
+        private long revision;
+        /** The last revision that the store has acknowledged. */
+        private long stored;
+
+        private boolean isDirty;
+        private Throwable failure;
+
+        OwnSegment(String key) {
+            this.key = key;
+        }
+
+        boolean isFull() {
+            return subscriptions.size() == Segment.MAX_SUBSCRIPTIONS;
+        }
+
+        Future<Void> write() {
+            long written = revision;
+            isDirty = false;
+            return store.put(key, new Segment(written, subscriptions).toJson()).andThen(put -> {
+                if (put.succeeded()) {
+                    stored = written;
+                } else {
+                    isDirty = true;
+                    failure = put.cause();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.Future;
+
+/** The time of the member's event loop. */
+interface Scheduler {
+    /** With 0, succeeds once the tasks that are already queued have run. */
+    Future<Void> after(long millis);
+
+    long wallMillis();
+}

@@ -1,0 +1,119 @@
+package io.kvorum.vertx.cluster;
+
+import io.kvorum.client.KvClient;
+import io.kvorum.client.KvClientException;
+import io.kvorum.client.KvConnection;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
+import io.vertx.core.shareddata.AsyncMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A member with its connection to Kvorum. The connection has a Vert.x of its own, because the application's closes its clients before it
+ * stops its verticles and leaves the cluster. Heartbeats and leases thus also continue while the application blocks an event loop.
+ */
+final class Session implements Scheduler {
+    private static final long RETRY_MILLIS = 500;
+
+    private final KvConnection connection;
+    private final Duration timeout;
+    private final Context loop;
+    private final NodeEvents events;
+    private final ClusterData data;
+    private final KvStore store;
+    private final Member member;
+
+    /** Must be called on a thread that may block, and that belongs to no Vert.x. */
+    Session(String id, Settings settings, Vertx application, Routing routing, NodeEvents events) {
+        this.connection = KvClient.connect(settings.client());
+        try {
+            this.data = new ClusterData(application, connection, settings);
+        } catch (IllegalArgumentException e) {
+            connection.close();
+            throw e;
+        }
+        this.timeout = settings.client().timeout();
+        this.loop = connection.vertx().getOrCreateContext();
+        this.events = events;
+        this.store = new KvStore(connection.client(), settings.clusterName());
+        this.member = new Member(id, settings.memberTimeout().toMillis(), store, this, routing, events::report);
+    }
+
+    ClusterData data() {
+        return data;
+    }
+
+    /** Runs work on the member's event loop. The result fails if the session is closed first. */
+    <T> Future<T> call(Function<Member, Future<T>> work) {
+        return Future.fromCompletionStage(connection.begin(() -> Future.<T>future(result -> loop.runOnContext(
+                now -> Future.succeededFuture(member).compose(work).onComplete(result)))));
+    }
+
+    Future<Void> join() {
+        // A founder forgets the HA deployments of the old cluster, or the first failover would deploy them again.
+        return call(own ->
+                        own.membership().join(() -> data.internalMap(SyncMap.HA).compose(AsyncMap::clear)))
+                .recover(cause -> Future.failedFuture(new VertxException(
+                        "Cannot join the Vert.x cluster under the Kvorum keys " + store.root() + ". "
+                                + cause.getMessage(),
+                        cause)));
+    }
+
+    /** Blocks until the member has left, or has given up on the store. The others then remove it like a dead one. */
+    void close() {
+        data.close();
+        try {
+            connection.await(call(own -> own.membership().leave().timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)));
+        } finally {
+            connection.close();
+        }
+    }
+
+    <K, V> Map<K, V> syncMap(String name) {
+        return new SyncMap<>(connection.await(data.<K, V>internalMap(name)), this::await, this::unreportedMembers);
+    }
+
+    /** Vert.x takes an entry whose member it has not heard of for that of a dead one, and would deploy its verticles a second time. */
+    private Future<List<String>> unreportedMembers() {
+        return call(own -> own.membership().refresh().map(read -> own.membership().members().stream()
+                .filter(id -> !events.nodes().contains(id))
+                .toList()));
+    }
+
+    /** Vert.x never repeats a failover that has failed, so a call from the listener waits until the store is back. */
+    private <T> T await(Supplier<Future<T>> request) {
+        while (true) {
+            try {
+                return connection.await(request.get());
+            } catch (KvClientException e) {
+                if (!events.isInListener() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                connection.await(after(RETRY_MILLIS));
+            }
+        }
+    }
+
+    @Override
+    public Future<Void> after(long millis) {
+        if (millis > 0) {
+            return connection.vertx().timer(millis);
+        }
+        Promise<Void> soon = Promise.promise();
+        loop.runOnContext(soon::complete);
+        return soon.future();
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+}

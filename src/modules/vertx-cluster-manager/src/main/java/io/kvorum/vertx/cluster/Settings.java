@@ -1,0 +1,125 @@
+package io.kvorum.vertx.cluster;
+
+import io.kvorum.client.KvClientOptions;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The settings of the cluster manager, which the manual describes.
+ *
+ * @param host null to let Vert.x choose
+ */
+record Settings(
+        KvClientOptions client,
+        String clusterName,
+        String host,
+        Duration memberTimeout,
+        Duration lockLease,
+        List<String> allowedClasses) {
+    private static final String PROPERTY_PREFIX = "vertx.kvorum.";
+    private static final String VARIABLE_PREFIX = "VERTX_KVORUM_";
+    private static final List<String> NAMES =
+            List.of("clusterName", "host", "memberTimeoutMs", "lockLeaseMs", "allowedClasses");
+
+    /** A name is part of every key, and must not reach into those of another cluster. */
+    private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    private static final Pattern WORD_BREAK = Pattern.compile("_([a-z])");
+
+    /** The rewrite of all of a member's segments queues at once. */
+    private static final int MIN_WAIT_QUEUE = 10_000;
+
+    /** Collects the settings from variables such as VERTX_KVORUM_TOKEN_FILE, and properties such as vertx.kvorum.tokenFile, which win. */
+    static JsonObject collect(Map<String, String> environment, Properties properties) {
+        JsonObject json = new JsonObject();
+        environment.forEach((name, value) -> {
+            if (name.startsWith(VARIABLE_PREFIX) && !value.isEmpty()) {
+                String words = name.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
+                json.put(
+                        WORD_BREAK.matcher(words).replaceAll(next -> next.group(1)
+                                .toUpperCase(Locale.ROOT)),
+                        value);
+            }
+        });
+        properties.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(PROPERTY_PREFIX))
+                .forEach(name -> json.put(name.substring(PROPERTY_PREFIX.length()), properties.getProperty(name)));
+        return json;
+    }
+
+    /** @param client null if the client's settings are in the JSON too */
+    static Settings of(KvClientOptions client, JsonObject json) {
+        JsonObject others = json.copy();
+        NAMES.forEach(others::remove);
+        if (client != null && !others.isEmpty()) {
+            throw new IllegalArgumentException("The cluster manager has no setting " + others.fieldNames()
+                    + ". Beside KvClientOptions it takes " + NAMES);
+        }
+        KvClientOptions options = client != null ? client : client(others);
+        String clusterName = Objects.toString(json.getValue("clusterName"), "vertx");
+        if (!CLUSTER_NAME.matcher(clusterName).matches()) {
+            throw new IllegalArgumentException(
+                    "clusterName must be 1 to 64 letters, digits, dots, hyphens or underscores, got "
+                            + Json.encode(clusterName));
+        }
+        return new Settings(
+                options.batching(true).waitQueue(Math.max(MIN_WAIT_QUEUE, options.waitQueue())),
+                clusterName,
+                Objects.toString(json.getValue("host"), null),
+                duration(json, "memberTimeoutMs", Duration.ofSeconds(10)),
+                duration(json, "lockLeaseMs", Duration.ofSeconds(20)),
+                names(json.getValue("allowedClasses", "")));
+    }
+
+    private static KvClientOptions client(JsonObject json) {
+        if (!json.containsKey("endpoints")) {
+            throw new IllegalArgumentException("Kvorum's cluster manager needs the addresses of Kvorum's nodes. Set -D"
+                    + PROPERTY_PREFIX + "endpoints=localhost:8080,localhost:8081, or " + VARIABLE_PREFIX
+                    + "ENDPOINTS, or pass \"endpoints\" to its constructor");
+        }
+        try {
+            return KvClientOptions.fromJson(json);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + " (the cluster manager also takes " + NAMES + ")", e);
+        }
+    }
+
+    private static Duration duration(JsonObject json, String name, Duration otherwise) {
+        Object value = json.getValue(name);
+        if (value == null) {
+            return otherwise;
+        }
+        String refusal = name + " must be between 1s and 5m, in milliseconds or with a unit, got " + Json.encode(value);
+        Duration duration;
+        try {
+            // The client's reader of durations, so that all settings take the same forms.
+            duration = KvClientOptions.fromJson(
+                            JsonObject.of("endpoints", JsonArray.of("localhost:8080"), "timeoutMs", value))
+                    .timeout();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(refusal, e);
+        }
+        if (duration.compareTo(Duration.ofSeconds(1)) < 0 || duration.compareTo(Duration.ofMinutes(5)) > 0) {
+            throw new IllegalArgumentException(refusal);
+        }
+        return duration;
+    }
+
+    private static List<String> names(Object value) {
+        Stream<?> names = value instanceof JsonArray array
+                ? array.stream()
+                : Stream.of(Objects.toString(value, "").split(","));
+        return names.map(name -> String.valueOf(name).strip())
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+}

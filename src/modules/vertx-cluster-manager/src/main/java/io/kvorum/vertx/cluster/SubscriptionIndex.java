@@ -1,0 +1,69 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The subscriptions of all members by address. Messages are routed from here, so they flow without the store. */
+final class SubscriptionIndex {
+    private final RegistrationListener listener;
+    private final Scheduler scheduler;
+
+    /** Most addresses have one consumer, and an immutable set of one takes a sixth of the memory of a hash set. */
+    private final Map<String, Set<RegistrationInfo>> byAddress = new HashMap<>();
+
+    private Set<String> changed = new HashSet<>();
+
+    SubscriptionIndex(RegistrationListener listener, Scheduler scheduler) {
+        this.listener = listener;
+        this.scheduler = scheduler;
+    }
+
+    List<RegistrationInfo> get(String address) {
+        return List.copyOf(byAddress.getOrDefault(address, Set.of()));
+    }
+
+    void add(String address, RegistrationInfo registration) {
+        byAddress.merge(address, Set.of(registration), (before, added) -> {
+            Set<RegistrationInfo> all = before instanceof LinkedHashSet ? before : new LinkedHashSet<>(before);
+            all.add(registration);
+            return all;
+        });
+        changed(address);
+    }
+
+    void remove(String address, RegistrationInfo registration) {
+        Set<RegistrationInfo> all = byAddress.getOrDefault(address, Set.of());
+        if (all.size() > 1) {
+            all.remove(registration);
+        } else if (all.contains(registration)) {
+            byAddress.remove(address);
+        }
+        changed(address);
+    }
+
+    /** An update holds all subscriptions of its address, so changes that arrive together share one. */
+    private void changed(String address) {
+        if (changed.isEmpty()) {
+            scheduler.after(0).onSuccess(now -> announce());
+        }
+        changed.add(address);
+    }
+
+    /** Tells the listener of the changes so far. */
+    void announce() {
+        Set<String> addresses = changed;
+        changed = new HashSet<>();
+        for (String address : addresses) {
+            if (listener.wantsUpdatesFor(address)) {
+                listener.registrationsUpdated(new RegistrationUpdateEvent(address, get(address)));
+            }
+        }
+    }
+}

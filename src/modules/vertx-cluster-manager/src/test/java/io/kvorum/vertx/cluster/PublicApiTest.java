@@ -1,0 +1,32 @@
+package io.kvorum.vertx.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PublicApiTest {
+    @Test
+    void the_manager_uses_only_the_public_classes_of_kvorum_and_vertx() throws IOException {
+        List<String> imports = new ArrayList<>();
+        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/kvorum/vertx/cluster"))) {
+            for (Path file : files.toList()) {
+                Files.readAllLines(file).stream()
+                        .filter(line -> line.startsWith("import io."))
+                        .forEach(imports::add);
+            }
+        }
+
+        assertThat(imports)
+                .isNotEmpty()
+                .allMatch(
+                        line -> line.matches(
+                                "import io\\.(kvorum\\.((client|recipe|vertx\\.cluster)\\.[A-Z]|version\\.Value;)|vertx\\.core\\.).*"))
+                .noneMatch(line -> line.contains(".impl.") || line.contains(".internal."));
+    }
+}

@@ -1,0 +1,179 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** A process with a real {@link Member} in it. It can die, pause, and be cut off from the store. */
+final class SimMember implements Store, Scheduler, RegistrationListener {
+    static final long MEMBER_TIMEOUT = 10_000;
+    static final long CALL_TIMEOUT = 5_000;
+
+    final String id;
+    final Member member;
+    final Future<Void> joined;
+    final List<MemberList.Change> events = new ArrayList<>();
+    /** Its own subscriptions, with their addresses. */
+    final Map<RegistrationInfo, String> own = new LinkedHashMap<>();
+    /** What its event bus has been told, without the addresses that have no consumer. */
+    final Map<String, Set<RegistrationInfo>> routes = new HashMap<>();
+
+    boolean isCutOff;
+    boolean isDead;
+    boolean hasFounded;
+
+    private final SimWorld world;
+    private long pausedUntil;
+    private long seq;
+
+    SimMember(SimWorld world, String id) {
+        this.world = world;
+        this.id = id;
+        this.member = new Member(id, MEMBER_TIMEOUT, this, this, this, events::add);
+        this.joined = member.membership().join(() -> {
+            hasFounded = true;
+            return after(1);
+        });
+    }
+
+    void pause(long millis) {
+        pausedUntil = Math.max(pausedUntil, world.now() + millis);
+    }
+
+    boolean isRunning() {
+        return !isDead && pausedUntil <= world.now();
+    }
+
+    List<String> members() {
+        return member.membership().members();
+    }
+
+    Future<Void> subscribe(String address) {
+        RegistrationInfo registration = new RegistrationInfo(id, seq++, false);
+        own.put(registration, address);
+        return member.subscribe(address, registration);
+    }
+
+    Future<Void> unsubscribeOldest() {
+        RegistrationInfo oldest = own.keySet().iterator().next();
+        return member.unsubscribe(own.remove(oldest), oldest);
+    }
+
+    private void run(long millis, Runnable work) {
+        world.after(millis, () -> {
+            if (isRunning()) {
+                work.run();
+            } else if (!isDead) {
+                run(pausedUntil - world.now(), work);
+            }
+        });
+    }
+
+    private long latency() {
+        return 1 + world.random.nextInt(4);
+    }
+
+    /** A call that fails may have been applied all the same. */
+    private <T> Future<T> call(String key, Supplier<T> operation) {
+        Promise<T> result = Promise.promise();
+        world.after(latency(), () -> {
+            if (!isCutOff && !world.unavailable.test(key)) {
+                T answer = operation.get();
+                run(latency(), () -> result.complete(answer));
+                return;
+            }
+            if (!isCutOff && isLate()) {
+                T unused = operation.get();
+            }
+            run(
+                    world.random.nextBoolean() ? CALL_TIMEOUT : 1_000,
+                    () -> result.fail(new TimeoutException("no answer")));
+        });
+        return result.future();
+    }
+
+    private boolean isLate() {
+        return world.random.nextInt(20) == 0;
+    }
+
+    private Future<Void> write(String key, String json) {
+        return call(key, () -> {
+            world.write(key, json, true);
+            return null;
+        });
+    }
+
+    @Override
+    public Future<Read> get(String key) {
+        return call(key, () -> world.read(key));
+    }
+
+    @Override
+    public Future<Void> put(String key, JsonObject value) {
+        return write(key, value.encode());
+    }
+
+    @Override
+    public Future<Void> delete(String key) {
+        return write(key, null);
+    }
+
+    @Override
+    public Future<Boolean> compareAndSet(String key, String etag, JsonObject value) {
+        return call(key, () -> {
+            boolean holds = Objects.equals(etag, world.read(key).etag());
+            if (holds) {
+                world.write(key, value == null ? null : value.encode(), false);
+            }
+            return holds;
+        });
+    }
+
+    @Override
+    public void watch(String prefix, BiConsumer<String, JsonObject> listener) {
+        world.watch((key, json) -> {
+            if (key.startsWith(prefix) && !isCutOff && !isDead) {
+                run(latency(), () -> listener.accept(key, json == null ? null : new JsonObject(json)));
+            }
+        });
+    }
+
+    @Override
+    public boolean isPermanent(Throwable failure) {
+        return false;
+    }
+
+    @Override
+    public Future<Void> after(long millis) {
+        Promise<Void> due = Promise.promise();
+        run(millis, due::complete);
+        return due.future();
+    }
+
+    @Override
+    public long wallMillis() {
+        return world.now();
+    }
+
+    @Override
+    public void registrationsUpdated(RegistrationUpdateEvent event) {
+        if (event.registrations().isEmpty()) {
+            routes.remove(event.address());
+        } else {
+            routes.put(event.address(), Set.copyOf(event.registrations()));
+        }
+    }
+}
