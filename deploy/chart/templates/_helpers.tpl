@@ -108,7 +108,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 
 {{/* While TLS is optional, some pods may not speak it yet. */}}
 {{- define "kvorum.scheme" -}}
-{{- $mode := include "kvorum.config" . | fromJson | dig "tls" "mode" "off" -}}
+{{- $mode := include "kvorum.config" . | fromJson | dig "tls" "mode" "off" | toString -}}
 {{- ternary "https" "http" (and .Values.tls.enabled (eq $mode "required")) -}}
 {{- end }}
 

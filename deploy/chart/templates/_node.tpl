@@ -25,10 +25,20 @@
 {{- end }}
 {{- end }}
 
+{{/* A setting in milliseconds, or with units as in 1m30s, in seconds and rounded up. The node refuses what is no duration. */}}
+{{- define "kvorum.seconds" -}}
+{{- $units := dict "" 1 "ms" 1 "mil" 1 "s" 1000 "sec" 1000 "m" 60000 "min" 60000 "h" 3600000 "hr" 3600000 "hou" 3600000 -}}
+{{- $millis := 0 -}}
+{{- range regexFindAll "[0-9.]+ *[a-z]{0,3}" (toString . | lower) -1 -}}
+{{- $millis = addf $millis (mulf (regexFind "[0-9.]+" .) (get $units (regexFind "[a-z]+" .) | default 0)) -}}
+{{- end -}}
+{{- divf $millis 1000 | ceil -}}
+{{- end }}
+
 {{/* By default long enough for preStop, the longest request, and 25 seconds for the snapshot. */}}
 {{- define "kvorum.gracePeriod" -}}
 {{- $preStop := int .Values.preStopSeconds -}}
-{{- $request := divf (((.Values.config).quorum).maxTimeoutMs | default 30000) 1000 | ceil -}}
+{{- $request := include "kvorum.seconds" (((.Values.config).quorum).maxTimeoutMs | default 30000) | int -}}
 {{- $seconds := .Values.terminationGracePeriodSeconds | default (max 60 (add $preStop $request 25)) | int -}}
 {{- if lt $seconds $preStop -}}
 {{- fail (printf "terminationGracePeriodSeconds (%d) is less than preStopSeconds (%d). Raise it, or leave it out" $seconds $preStop) -}}

@@ -166,7 +166,8 @@ public record KvClientOptions(
 
     /**
      * Reads options in the format of {@link #toJson}, such as from a file or another verticle. Missing fields keep
-     * their defaults.
+     * their defaults. Numbers and booleans may be strings, durations and sizes may have units as in {@code "3s"} and
+     * {@code "64MiB"}, and the endpoints may be one comma-separated string.
      *
      * @param json the options, for example {@code {"endpoints": ["localhost:8080"], "timeoutMs": 3000}}
      * @throws IllegalArgumentException if a field is unknown or invalid; the message names the field and the reason

@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.connection.Token;
+import io.kvorum.config.Unit;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The JSON form of {@link KvClientOptions}. */
 final class OptionsJson {
@@ -101,6 +103,7 @@ final class OptionsJson {
         KvClientOptions defaults = KvClientOptions.of(endpoints(json));
         Map<String, Object> others = new HashMap<>(json.getMap());
         others.remove(ENDPOINTS);
+        others.replaceAll((name, value) -> value instanceof String text ? typed(name, text) : value);
         JsonFields said;
         try {
             said = SHAPE.read(others);
@@ -127,24 +130,66 @@ final class OptionsJson {
                 said.flag(DISCOVER));
     }
 
+    /** Converts a number or a flag that came as text, as it does from system properties and environment variables. */
+    private static Object typed(String name, String text) {
+        Kind kind = name == null ? null : SHAPE.members().get(name);
+        if (kind == Kind.NUMBER) {
+            return number(name, text);
+        }
+        if (kind != Kind.FLAG) {
+            return text;
+        }
+        String word = text.strip();
+        if (!word.equalsIgnoreCase("true") && !word.equalsIgnoreCase("false")) {
+            throw invalid(name, "must be true or false, got \"" + text + "\"");
+        }
+        return Boolean.valueOf(word);
+    }
+
+    private static long number(String name, String text) {
+        Unit unit =
+                switch (name) {
+                    case TIMEOUT, CONNECT_TIMEOUT, BACKOFF -> Unit.MILLIS;
+                    case MAX_ANSWER_BYTES -> Unit.BYTES;
+                    default -> Unit.NONE;
+                };
+        String expected = "a whole number" + (unit == Unit.NONE ? "" : " or " + unit.examples());
+        try {
+            return unit.parse(text).orElseThrow(() -> invalid(name, "must be " + expected + ", got \"" + text + "\""));
+        } catch (Unit.AmbiguousException e) {
+            throw invalid(name, "has an ambiguous value (\"" + text + "\"); expected " + e.getMessage());
+        }
+    }
+
+    private static IllegalArgumentException invalid(String name, String fault) {
+        return new IllegalArgumentException("The client option \"" + name + "\" " + fault);
+    }
+
     private static Path file(JsonFields said, String name) {
         if (!said.has(name)) {
             return null;
         }
         String text = said.text(name);
         if (text.isBlank() || text.contains("-----BEGIN") || text.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException(
-                    "The client option \"" + name + "\" must be the path of a file, not its contents");
+            throw invalid(name, "must be the path of a file, not its contents");
         }
         return Path.of(text);
     }
 
     private static List<String> endpoints(JsonObject json) {
         Object found = json.getValue(ENDPOINTS);
+        if (found instanceof String text) {
+            // A comma in a password must not split it, or the error for the first part would show half of it.
+            return (text.contains("@") ? Stream.of(text) : Stream.of(text.split(",", -1)))
+                    .map(String::strip)
+                    .filter(endpoint -> !endpoint.isEmpty())
+                    .toList();
+        }
         if (!(found instanceof JsonArray listed) || !listed.stream().allMatch(String.class::isInstance)) {
-            throw new IllegalArgumentException("The client option \"" + ENDPOINTS
-                    + "\" must be a JSON array of strings, as in " + SHAPE.example() + ", got "
-                    + Endpoint.withoutSecrets(String.valueOf(found)));
+            throw invalid(
+                    ENDPOINTS,
+                    "must be a JSON array of strings or one comma-separated string, as in " + SHAPE.example() + ", got "
+                            + Endpoint.withoutSecrets(String.valueOf(found)));
         }
         return listed.stream().map(String.class::cast).toList();
     }
@@ -159,8 +204,7 @@ final class OptionsJson {
         }
         long number = said.number(name);
         if (number < 1 || number > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("The client option \"" + name + "\" must be between 1 and "
-                    + Integer.MAX_VALUE + ", got " + number);
+            throw invalid(name, "must be between 1 and " + Integer.MAX_VALUE + ", got " + number);
         }
         return (int) number;
     }

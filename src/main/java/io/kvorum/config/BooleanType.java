@@ -1,24 +1,29 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/** Yes or no; the environment and flags may write it in any letter case. */
+/** Yes or no; as text, in any letter case. */
 final class BooleanType extends ConfigType<Boolean> {
     @Override
     Boolean fromJson(JsonNode json, Complaint complaint) {
+        if (json.isTextual()) {
+            return fromText(json.textValue(), complaint);
+        }
         if (!json.isBoolean()) {
-            complaint.add("", show(json), expected() + " (without quotes)");
+            complaint.add("", show(json), expected());
         }
         return json.booleanValue();
     }
 
     @Override
     Boolean fromText(String text, Complaint complaint) {
-        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+        String word = text.strip();
+        if (!word.equalsIgnoreCase("true") && !word.equalsIgnoreCase("false")) {
             complaint.add("", show(text), expected());
         }
-        return Boolean.parseBoolean(text);
+        return Boolean.parseBoolean(word);
     }
 
     @Override
@@ -48,6 +53,8 @@ final class BooleanType extends ConfigType<Boolean> {
 
     @Override
     JsonObject schema() {
-        return new JsonObject().put("type", "boolean");
+        return new JsonObject()
+                .put("type", JsonArray.of("boolean", "string"))
+                .put("pattern", "^ *([Tt]rue|TRUE|[Ff]alse|FALSE) *$");
     }
 }

@@ -9,6 +9,9 @@ import java.util.Map;
 
 /** One of an enum's constants, written in lower case. */
 final class ChoiceType<E extends Enum<E>> extends ConfigType<E> {
+    /** YAML turns this word into the boolean false. */
+    private static final String OFF = "off";
+
     private final Map<String, E> byName = new LinkedHashMap<>();
 
     ChoiceType(Class<E> type) {
@@ -23,6 +26,9 @@ final class ChoiceType<E extends Enum<E>> extends ConfigType<E> {
 
     @Override
     E fromJson(JsonNode json, Complaint complaint) {
+        if (json.isBoolean() && !json.booleanValue() && byName.containsKey(OFF)) {
+            return byName.get(OFF);
+        }
         if (!json.isTextual()) {
             complaint.add("", show(json), expected());
             return null;

@@ -8,7 +8,7 @@ package io.kvorum.config;
 public record ClockConfig(long maxSkewMs) {
     static final ConfigField<Long> MAX_SKEW = ConfigField.integer(
             "clock.maxSkewMs",
-            "ms",
+            Unit.MILLIS,
             10_000,
             1,
             86_400_000,

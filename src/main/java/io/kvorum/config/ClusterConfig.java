@@ -36,7 +36,7 @@ public record ClusterConfig(
 
     static final ConfigField<Long> VNODES = ConfigField.integer(
             "cluster.vnodes",
-            "",
+            Unit.NONE,
             150,
             1,
             4096,
@@ -52,7 +52,7 @@ public record ClusterConfig(
     static final ConfigField<Long> MAX_LEVEL = ConfigField.of(
             "cluster.maxLevel",
             new OptionalType<>(new IntegerType(
-                    1, Build.running(BuildVersion.read()).highest().number())),
+                    Unit.NONE, 1, Build.running(BuildVersion.read()).highest().number())),
             (Long) null,
             "Highest protocol and format level allowed. Pin the current level to keep an upgrade reversible. See"
                     + " operate/upgrade.md in the manual.");

@@ -18,13 +18,18 @@ public record ConfigError(String path, String source, String found, String expec
     static final String UNKNOWN_VARIABLE = "unknown variable";
     static final String DUPLICATE_KEY = "a duplicate key";
     static final String TOO_MANY = "too many errors";
-    static final String JSON_SYNTAX = "standard syntax without comments";
+    static final String JSON_SYNTAX = "valid JSON";
     static final String READABLE_FILE = "a readable JSON file";
     static final String DEFAULT_SOURCE = "default";
     static final String CODE_SOURCE = "code";
 
     /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
     static final String HAS = "has ";
+
+    /** The {@code found} of a value that could mean two things. */
+    static String ambiguous(String shown) {
+        return HAS + "an ambiguous value (" + shown + ")";
+    }
 
     public ConfigError {
         Objects.requireNonNull(path, "path");

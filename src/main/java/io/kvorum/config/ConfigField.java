@@ -46,10 +46,11 @@ public final class ConfigField<T> {
         return new ConfigField<>(path, type, defaultValue, "", "", "", Objects.requireNonNull(description));
     }
 
-    /** An integer with a unit, which is empty for a plain count. */
+    /** An integer between two bounds, both included. */
     static ConfigField<Long> integer(
-            String path, String unit, long defaultValue, long min, long max, String description) {
-        return new ConfigField<>(path, new IntegerType(min, max), defaultValue, unit, "", "", description);
+            String path, Unit unit, long defaultValue, long min, long max, String description) {
+        return new ConfigField<>(
+                path, new IntegerType(unit, min, max), defaultValue, unit.label(), "", "", description);
     }
 
     /** The same setting with a default that depends on other settings; {@code text} says how. */

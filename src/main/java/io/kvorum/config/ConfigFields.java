@@ -135,6 +135,17 @@ public final class ConfigFields {
         return near.isEmpty() ? elsewhere(path.substring(path.lastIndexOf('.') + 1)) : near;
     }
 
+    /** What was probably meant by an unknown name that may be a section's. */
+    static String suggestSectionOrPath(String name) {
+        String near = Suggestion.of(
+                name,
+                ALL.stream()
+                        .map(ConfigField::section)
+                        .filter(ConfigFields::isSection)
+                        .toList());
+        return near.isEmpty() ? suggestPath(name) : near;
+    }
+
     /** What was probably meant by an unknown environment variable: first a setting whose section was left out. */
     static String suggestEnv(String variable) {
         String name = variable.substring(ConfigLoader.ENV_PREFIX.length());

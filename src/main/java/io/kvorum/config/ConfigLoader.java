@@ -1,6 +1,7 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,8 @@ public final class ConfigLoader {
             .map(name -> ENV_PREFIX + name)
             .collect(Collectors.toUnmodifiableSet());
 
-    private static final String SCHEMA_KEY = "$schema";
+    static final String SCHEMA_KEY = "$schema";
+    private static final String VERTICLE = "the verticle's configuration";
     private static final String CODE = ConfigError.CODE_SOURCE;
     private static final long MAX_FILE_BYTES = 1024 * 1024;
 
@@ -89,6 +91,30 @@ public final class ConfigLoader {
     public static KvorumConfig fromJson(JsonObject overrides) {
         Libraries.requireForNode();
         return new ConfigLoader(new Settings()).readCode(overrides).finish();
+    }
+
+    /**
+     * The defaults with the overrides in this text, which may have comments and trailing commas like a file.
+     *
+     * @throws ConfigException when the text is no JSON or breaks a rule; it carries all errors
+     */
+    public static KvorumConfig fromJson(String overrides) {
+        Libraries.requireForNode();
+        ConfigLoader loader = new ConfigLoader(new Settings());
+        loader.readDocument(overrides.getBytes(StandardCharsets.UTF_8), ConfigError.label(CODE));
+        return loader.finish();
+    }
+
+    /**
+     * The defaults with the settings of a verticle; see {@link DeploymentConfig}.
+     *
+     * @param hint ends the error for an unknown key that resembles no setting
+     */
+    static KvorumConfig fromEntries(List<DeploymentConfig.Entry> entries, String hint) {
+        Libraries.requireForNode();
+        ConfigLoader loader = new ConfigLoader(new Settings());
+        entries.stream().takeWhile(entry -> !loader.isHopeless()).forEach(entry -> loader.readEntry(entry, hint));
+        return loader.finish();
     }
 
     /** A configuration with these overrides; see {@link KvorumConfig#with}. */
@@ -138,17 +164,55 @@ public final class ConfigLoader {
                 fileIsUnusable(name, found, "at most " + MAX_FILE_BYTES + " bytes");
                 return;
             }
-            JsonDocument document = JsonDocument.parse(Files.readAllBytes(file), name, errors);
-            if (document.root() == null) {
-                spoil(ConfigFields.all(), document::source);
-            } else {
-                readTree(document, document::source);
-            }
+            readDocument(Files.readAllBytes(file), name);
         } catch (IOException e) {
             boolean missing = !Files.exists(file);
             String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             String found = missing ? "no such file" : "cannot read the file (" + reason + ")";
             fileIsUnusable(name, found, ConfigError.READABLE_FILE);
+        }
+    }
+
+    private void readDocument(byte[] text, String name) {
+        JsonDocument document = JsonDocument.parse(text, name, errors);
+        if (document.root() == null) {
+            spoil(ConfigFields.all(), document::source);
+        } else {
+            readTree(document, document::source);
+        }
+    }
+
+    private void readEntry(DeploymentConfig.Entry entry, String hint) {
+        String key = entry.key();
+        Optional<ConfigField<?>> field = entry.isVariable() ? ConfigFields.findByEnv(key) : ConfigFields.find(key);
+        if (entry.isVariable() && (field.isEmpty() || entry.value() instanceof String)) {
+            readEnvironment(Map.of(key, String.valueOf(entry.value())));
+        } else if (field.isPresent()) {
+            setValue(field.get(), entry.value(), entry.isVariable() ? "environment variable " + key : VERTICLE);
+        } else if (ConfigFields.isSection(key)) {
+            String found = entry.value() == null
+                    ? "null"
+                    : ConfigType.show(entry.value().toString());
+            errors.add(new ConfigError(key, VERTICLE, found, "a JSON object" + hint));
+        } else {
+            String near = ConfigFields.suggestSectionOrPath(key);
+            String expected = "a name such as quorum.timeoutMs" + (near.isEmpty() ? hint : near);
+            errors.add(new ConfigError(JsonDocument.printable(key), VERTICLE, ConfigError.UNKNOWN_SETTING, expected));
+        }
+    }
+
+    /** Text follows the rules of variables, because a properties file has no other way to say "none" than to leave it empty. */
+    private <T> void setValue(ConfigField<T> field, Object value, String source) {
+        if (value instanceof String text) {
+            setText(field, text, source);
+            return;
+        }
+        JsonNode json = JsonDocument.parse(Json.encodeToBuffer(value).getBytes(), source, errors)
+                .root();
+        if (json == null) {
+            settings.putBad(field, path -> source);
+        } else {
+            set(field, path -> source, (type, complaint) -> type.fromJson(json, complaint));
         }
     }
 

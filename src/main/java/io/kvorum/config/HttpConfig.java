@@ -43,7 +43,7 @@ public record HttpConfig(
 
     static final ConfigField<Long> PORT = ConfigField.integer(
                     "http.port",
-                    "",
+                    Unit.NONE,
                     DEFAULT_PORT,
                     NO_PORT,
                     65535,
@@ -61,7 +61,7 @@ public record HttpConfig(
 
     static final ConfigField<Long> IDLE_TIMEOUT = ConfigField.integer(
             "http.idleTimeoutMs",
-            "ms",
+            Unit.MILLIS,
             60_000,
             100,
             3_600_000,

@@ -1,23 +1,30 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.regex.Pattern;
+import java.util.OptionalLong;
 
-/** A whole number between two bounds, both included. */
+/** A whole number between two bounds, both included. As text, it may have a unit. */
 final class IntegerType extends ConfigType<Long> {
-    private static final Pattern DIGITS = Pattern.compile("-?[0-9]+");
+    /** Sizes in the syntax of JSON Schema. */
+    static final String SIZE_PATTERN = "[0-9]*\\.?[0-9]+ ?([KMGTkmgt]([Ii][Bb]?|[Bb])|[Bb](ytes?)?)?";
 
+    private final Unit unit;
     private final long min;
     private final long max;
 
-    IntegerType(long min, long max) {
+    IntegerType(Unit unit, long min, long max) {
+        this.unit = unit;
         this.min = min;
         this.max = max;
     }
 
     @Override
     Long fromJson(JsonNode json, Complaint complaint) {
+        if (json.isTextual()) {
+            return fromText(json.textValue(), complaint);
+        }
         if (json.isNumber()) {
             try {
                 return json.decimalValue().longValueExact();
@@ -31,22 +38,22 @@ final class IntegerType extends ConfigType<Long> {
 
     @Override
     Long fromText(String text, Complaint complaint) {
-        // Java would also take +1 and the digits of other scripts, which no JSON knows.
-        if (DIGITS.matcher(text).matches()) {
-            try {
-                return Long.valueOf(text);
-            } catch (NumberFormatException e) {
-                // Beyond 64 bits: complained about below.
+        try {
+            OptionalLong value = unit.parse(text);
+            if (value.isPresent()) {
+                return value.getAsLong();
             }
+            complaint.add("", show(text), expected());
+        } catch (Unit.AmbiguousException e) {
+            complaint.add("", ConfigError.ambiguous(show(text)), e.getMessage());
         }
-        complaint.add("", show(text), expected());
         return null;
     }
 
     @Override
     void check(Long value, Complaint complaint) {
         if (value < min || value > max) {
-            complaint.add("", value.toString(), expected());
+            complaint.add("", value.toString(), bounds());
         }
     }
 
@@ -65,13 +72,28 @@ final class IntegerType extends ConfigType<Long> {
         return min + ".." + max;
     }
 
+    private String bounds() {
+        return ("an integer between " + min + " and " + max + " " + unit.label()).strip();
+    }
+
     @Override
     String expected() {
-        return "an integer between " + min + " and " + max;
+        return unit == Unit.NONE ? bounds() : bounds() + ", or " + unit.examples();
     }
 
     @Override
     JsonObject schema() {
-        return new JsonObject().put("type", "integer").put("minimum", min).put("maximum", max);
+        String pattern =
+                switch (unit) {
+                    case NONE -> "-?[0-9]+(\\.0+)?";
+                    case BYTES -> SIZE_PATTERN;
+                    case BYTES_PER_SECOND -> SIZE_PATTERN + "(/s)?";
+                    case MILLIS, SECONDS -> "[0-9.Pp][0-9A-Za-z. ]*";
+                };
+        return new JsonObject()
+                .put("type", JsonArray.of("integer", "string"))
+                .put("minimum", min)
+                .put("maximum", max)
+                .put("pattern", "^ *" + pattern + " *$");
     }
 }

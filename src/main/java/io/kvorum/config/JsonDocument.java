@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,6 +15,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,17 +23,22 @@ import java.util.regex.Pattern;
 
 /**
  * A JSON text as a tree that remembers where each value stood. Read token by token, because Jackson's own tree forgets
- * the places and stops at the first duplicate key.
+ * the places and stops at the first duplicate key. The text may have comments and trailing commas.
  */
 final class JsonDocument {
     private static final int MAX_DEPTH = 32;
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .enable(
+                            JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                            JsonReadFeature.ALLOW_YAML_COMMENTS,
+                            JsonReadFeature.ALLOW_TRAILING_COMMA)
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
                             .build())
                     .build())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
+    private static final String NOT_UTF8 = "the file is not valid UTF-8";
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$.-]{1,64}");
     private static final Pattern PARSER_PLACE = Pattern.compile("\\[Source: [^;\\]]*; ([^\\]]*)\\]");
 
@@ -50,23 +57,40 @@ final class JsonDocument {
      *
      * @param name what to call the source in errors
      */
-    static JsonDocument parse(byte[] text, String name, List<ConfigError> errors) {
+    static JsonDocument parse(byte[] saved, String name, List<ConfigError> errors) {
+        byte[] text = inUtf8(saved);
         JsonDocument document = new JsonDocument(name, errors);
         int before = errors.size();
         try (JsonParser parser = MAPPER.createParser(text)) {
             document.read(parser);
             // The parser reads overlong forms, and takes some wrong bytes in a name for a name that it has seen.
             if (errors.size() == before && !Utf8.isValid(text)) {
-                document.broken(null, "the file is not valid UTF-8");
+                document.broken(null, NOT_UTF8);
             }
         } catch (JsonProcessingException e) {
-            document.broken(
-                    e.getLocation(),
-                    PARSER_PLACE.matcher(e.getOriginalMessage()).replaceAll("$1"));
+            document.broken(e.getLocation(), explain(e, text));
         } catch (IOException e) {
             document.broken(null, String.valueOf(e.getMessage()));
         }
         return document;
+    }
+
+    /** PowerShell and Notepad may save a file as UTF-16, which they announce with a byte order mark. */
+    private static byte[] inUtf8(byte[] saved) {
+        boolean isWide = saved.length > 1 && (saved[0] & 0xFE) == 0xFE && (saved[0] ^ saved[1]) == 1;
+        return isWide ? new String(saved, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8) : saved;
+    }
+
+    private static String explain(JsonProcessingException fault, byte[] text) {
+        if (!Utf8.isValid(text)) {
+            return NOT_UTF8;
+        }
+        String message = PARSER_PLACE.matcher(fault.getOriginalMessage()).replaceAll("$1");
+        int number = fault.getLocation() == null ? 0 : fault.getLocation().getLineNr();
+        // A byte order mark at the start is no mistake.
+        String all = new String(text, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+        String line = number < 1 ? "" : all.lines().skip(number - 1).findFirst().orElse("");
+        return SyntaxHints.of(line, message).orElse(message);
     }
 
     /** The tree, null when the text was no JSON. */

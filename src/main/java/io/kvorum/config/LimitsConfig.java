@@ -41,25 +41,23 @@ public record LimitsConfig(
     /** The same of values. */
     public static final int LONGEST_VALUE = RequestRules.LONGEST_VALUE;
 
-    private static final String BYTES = "bytes";
-
     /** JSON may write one byte as six, {@code \u0001}. */
     private static final int JSON_EXPANSION = 6;
     /** Room for the other members, the context above all. */
     private static final int ENVELOPE = 64 * 1024;
 
-    static final ConfigField<Long> KEY =
-            ConfigField.integer("limits.keyBytes", BYTES, 1024, 1, LONGEST_KEY, "Maximum key size (UTF-8 encoded).");
+    static final ConfigField<Long> KEY = ConfigField.integer(
+            "limits.keyBytes", Unit.BYTES, 1024, 1, LONGEST_KEY, "Maximum key size (UTF-8 encoded).");
 
     static final ConfigField<Long> VALUE =
-            ConfigField.integer("limits.valueBytes", BYTES, 1_048_576, 1, LONGEST_VALUE, "Maximum value size.");
+            ConfigField.integer("limits.valueBytes", Unit.BYTES, 1_048_576, 1, LONGEST_VALUE, "Maximum value size.");
 
     static final ConfigField<Long> HEADER = ConfigField.integer(
-            "limits.headerBytes", BYTES, 16_384, 1024, 1_048_576, "Maximum total size of a request's headers.");
+            "limits.headerBytes", Unit.BYTES, 16_384, 1024, 1_048_576, "Maximum total size of a request's headers.");
 
     static final ConfigField<Long> URI = ConfigField.integer(
             "limits.uriBytes",
-            BYTES,
+            Unit.BYTES,
             8192,
             1024,
             65_536,
@@ -68,7 +66,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> SIBLINGS = ConfigField.integer(
             "limits.siblings",
-            "",
+            Unit.NONE,
             64,
             1,
             1024,
@@ -76,7 +74,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> IN_FLIGHT = ConfigField.integer(
             "limits.inFlightRequests",
-            "",
+            Unit.NONE,
             10_000,
             1,
             1_000_000,
@@ -84,7 +82,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> CONNECTIONS = ConfigField.integer(
             "limits.connections",
-            "",
+            Unit.NONE,
             20_000,
             1,
             1_000_000,
@@ -93,7 +91,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> FOLLOWERS = ConfigField.integer(
             "limits.followers",
-            "",
+            Unit.NONE,
             15_000,
             0,
             1_000_000,
@@ -101,7 +99,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> WATCH = ConfigField.integer(
             "limits.watchBytes",
-            BYTES,
+            Unit.BYTES,
             268_435_456,
             8192,
             1_099_511_627_776L,
@@ -109,11 +107,11 @@ public record LimitsConfig(
                     + " use another 50% on top of this.");
 
     static final ConfigField<Long> BATCH_RECORDS = ConfigField.integer(
-            "limits.batchRecords", "", 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
+            "limits.batchRecords", Unit.NONE, 1024, 1, 65_536, "Maximum records per batch (replication, disk writes).");
 
     static final ConfigField<Long> BATCH = ConfigField.integer(
             "limits.batchBytes",
-            BYTES,
+            Unit.BYTES,
             8_388_608,
             8192,
             536_870_912,
@@ -122,7 +120,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> HINTS = ConfigField.integer(
             "limits.hintRecords",
-            "",
+            Unit.NONE,
             10_000,
             0,
             10_000_000,
@@ -131,7 +129,7 @@ public record LimitsConfig(
 
     static final ConfigField<Long> DISK_RESERVE = ConfigField.integer(
             "limits.diskReserveBytes",
-            BYTES,
+            Unit.BYTES,
             33_554_432,
             0,
             1_099_511_627_776L,

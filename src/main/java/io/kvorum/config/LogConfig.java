@@ -39,7 +39,7 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
 
     static final ConfigField<Long> SLOW = ConfigField.integer(
             "log.slowMs",
-            "ms",
+            Unit.MILLIS,
             DEFAULT_SLOW_MS,
             0,
             3_600_000,

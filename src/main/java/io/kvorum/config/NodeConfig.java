@@ -47,7 +47,7 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
 
     static final ConfigField<Long> EVENT_LOOPS = ConfigField.of(
             "node.eventLoops",
-            new OptionalType<>(new IntegerType(1, 65)),
+            new OptionalType<>(new IntegerType(Unit.NONE, 1, 65)),
             (Long) null,
             "Number of event loop threads. Default: half the CPU count plus one, capped at 9 (lower for heaps"
                     + " under 2 GiB). Embedded nodes and machines with fewer than four CPUs default to 1.");

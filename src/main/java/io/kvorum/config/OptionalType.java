@@ -1,7 +1,6 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
 /** A value of another type, or null for none, which the environment and flags write as nothing at all. */
@@ -57,6 +56,7 @@ final class OptionalType<T> extends ConfigType<T> {
     @Override
     JsonObject schema() {
         JsonObject schema = type.schema();
-        return schema.put("type", new JsonArray().add(schema.getString("type")).add("null"));
+        schema.getJsonArray("type").add("null");
+        return schema;
     }
 }

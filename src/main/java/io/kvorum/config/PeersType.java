@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The other members: a list of objects in the file, {@code id=host:port,id=host:port} elsewhere. */
+/** The other members: a list of objects, or the text {@code id=host:port,id=host:port}. */
 final class PeersType extends ConfigType<List<Member>> {
     static final int MAX = 255;
 
@@ -24,6 +24,9 @@ final class PeersType extends ConfigType<List<Member>> {
 
     @Override
     List<Member> fromJson(JsonNode json, Complaint complaint) {
+        if (json.isTextual()) {
+            return fromText(json.textValue(), complaint);
+        }
         if (!json.isArray()) {
             complaint.add("", show(json), expected());
             return List.of();
@@ -56,11 +59,11 @@ final class PeersType extends ConfigType<List<Member>> {
 
     private static String text(String at, JsonNode entry, String name, Complaint complaint) {
         JsonNode value = entry.get(name);
-        if (value == null || !value.isTextual()) {
+        if (value == null || !TextType.isText(value)) {
             complaint.add(at + "." + name, value == null ? ConfigError.MISSING : show(value), "a string");
             return null;
         }
-        return value.textValue();
+        return value.asText();
     }
 
     @Override
@@ -190,6 +193,9 @@ final class PeersType extends ConfigType<List<Member>> {
                 .put("properties", new JsonObject().put(ID, id).put(ADDRESS, address))
                 .put("required", new JsonArray().add(ID).add(ADDRESS))
                 .put("additionalProperties", false);
-        return new JsonObject().put("type", "array").put("maxItems", MAX).put("items", entry);
+        return new JsonObject()
+                .put("type", JsonArray.of("array", "string"))
+                .put("maxItems", MAX)
+                .put("items", entry);
     }
 }

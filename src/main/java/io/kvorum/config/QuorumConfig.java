@@ -29,7 +29,7 @@ public record QuorumConfig(
 
     static final ConfigField<Long> N = ConfigField.integer(
                     "quorum.n",
-                    "",
+                    Unit.NONE,
                     0,
                     1,
                     QuorumSpec.MAX_N,
@@ -40,7 +40,7 @@ public record QuorumConfig(
 
     static final ConfigField<Long> W = ConfigField.integer(
                     "quorum.w",
-                    "",
+                    Unit.NONE,
                     0,
                     1,
                     QuorumSpec.MAX_N,
@@ -49,19 +49,24 @@ public record QuorumConfig(
             .flag("--w");
 
     static final ConfigField<Long> R = ConfigField.integer(
-                    "quorum.r", "", 0, 1, QuorumSpec.MAX_N, "Number of replicas that must answer a read. At most n.")
+                    "quorum.r",
+                    Unit.NONE,
+                    0,
+                    1,
+                    QuorumSpec.MAX_N,
+                    "Number of replicas that must answer a read. At most n.")
             .derived(MAJORITY)
             .flag("--r");
 
     static final ConfigField<Long> TIMEOUT = ConfigField.integer(
-            "quorum.timeoutMs", "ms", 2000, 1, MAX_MS, "Default request timeout. At most quorum.maxTimeoutMs.");
+            "quorum.timeoutMs", Unit.MILLIS, 2000, 1, MAX_MS, "Default request timeout. At most quorum.maxTimeoutMs.");
 
     static final ConfigField<Long> MAX_TIMEOUT = ConfigField.integer(
-            "quorum.maxTimeoutMs", "ms", 30_000, 1, MAX_MS, "The longest timeout that a request may specify.");
+            "quorum.maxTimeoutMs", Unit.MILLIS, 30_000, 1, MAX_MS, "The longest timeout that a request may specify.");
 
     static final ConfigField<Long> PEER_TIMEOUT = ConfigField.integer(
             "quorum.peerTimeoutMs",
-            "ms",
+            Unit.MILLIS,
             1000,
             1,
             MAX_MS,

@@ -4,28 +4,34 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.storage.quota.Quota;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Quotas: an object from prefix to limit in the file, and elsewhere {@code PREFIX=LIMIT} with commas between them. */
+/** Quotas: an object from prefix to limit, or the text {@code PREFIX=LIMIT} with commas between them. */
 final class QuotasType extends ConfigType<List<Quota>> {
     private static final int MAX = 100;
     private static final long MAX_BYTES = 1L << 50;
-    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
-    private static final Pattern LIMIT = Pattern.compile("([0-9]{1,16})(%|KiB|MiB|GiB|TiB)?");
+    private static final String PERCENT_PATTERN = "([0-9]{1,16}(\\.[0-9]{1,3})?) ?%";
+    private static final Pattern PERCENT = Pattern.compile(PERCENT_PATTERN);
+    /** A comma before digits that begin no further quota stays in its limit, whose error then names both readings. */
+    private static final Pattern SEPARATOR = Pattern.compile(",(?![0-9][^=,]*+(,|$))");
+
     private static final String LIMITS = "a size such as 2GiB or a percentage such as 40%";
     private static final String FEW = "a list of at most " + MAX + " quotas";
 
     @Override
     List<Quota> fromJson(JsonNode json, Complaint complaint) {
+        if (json.isTextual()) {
+            return fromText(json.textValue(), complaint);
+        }
         List<Quota> quotas = new ArrayList<>();
         if (!json.isObject() || json.size() > MAX) {
             complaint.add("", show(json), expected());
@@ -41,7 +47,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     @Override
     List<Quota> fromText(String text, Complaint complaint) {
         List<Quota> quotas = new ArrayList<>();
-        String[] items = text.isEmpty() ? new String[0] : text.split(",", -1);
+        String[] items = text.isEmpty() ? new String[0] : SEPARATOR.split(text, -1);
         if (items.length > MAX) {
             complaint.add("", items.length + " quotas", FEW);
             return quotas;
@@ -58,14 +64,20 @@ final class QuotasType extends ConfigType<List<Quota>> {
     }
 
     private static void add(String prefix, String limit, List<Quota> quotas, Complaint complaint) {
-        Matcher parts = LIMIT.matcher(limit);
-        if (!parts.matches()) {
-            complaint.add("", invalidLimit(show(limit), prefix), LIMITS);
+        Matcher percent = PERCENT.matcher(Unit.strip(limit));
+        if (percent.matches()) {
+            quotas.add(Quota.ofPercent(prefix, Double.parseDouble(percent.group(1))));
             return;
         }
-        String unit = Objects.requireNonNullElse(parts.group(2), "");
-        double amount = Math.scalb(Double.parseDouble(parts.group(1)), 10 * (UNITS.indexOf(unit) + 1));
-        quotas.add(new Quota(prefix, (long) amount, unit.equals("%")));
+        try {
+            Unit.BYTES
+                    .parse(limit)
+                    .ifPresentOrElse(
+                            bytes -> quotas.add(new Quota(prefix, bytes, false)),
+                            () -> complaint.add("", invalidLimit(show(limit), prefix), LIMITS));
+        } catch (Unit.AmbiguousException e) {
+            complaint.add("", ConfigError.ambiguous(show(limit)) + " for the prefix " + show(prefix), e.getMessage());
+        }
     }
 
     @Override
@@ -89,7 +101,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
                 complaint.add("", found, "at most " + LimitsConfig.LONGEST_KEY + " bytes");
             } else if (!seen.add(prefix)) {
                 complaint.add("", ConfigError.HAS + "two quotas for the prefix " + show(prefix), "one per prefix");
-            } else if (quota.limit() < 0 || quota.limit() > (quota.isPercent() ? 100 : MAX_BYTES)) {
+            } else if (quota.limit() < 0 || quota.limit() > MAX_BYTES || quota.percent() > 100) {
                 String range = quota.isPercent() ? "a percentage between 0% and 100%" : "a size between 0 and 1024TiB";
                 complaint.add("", invalidLimit(limit(quota), prefix), range);
             }
@@ -101,7 +113,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     }
 
     private static Object limit(Quota quota) {
-        return quota.isPercent() ? quota.limit() + "%" : (Object) quota.limit();
+        return quota.isPercent() ? Unit.plain(BigDecimal.valueOf(quota.percent())) + "%" : (Object) quota.limit();
     }
 
     @Override
@@ -131,7 +143,10 @@ final class QuotasType extends ConfigType<List<Quota>> {
         JsonObject limit = new JsonObject()
                 .put("type", JsonArray.of("integer", "string"))
                 .put("minimum", 0)
-                .put("pattern", "^" + LIMIT.pattern() + "$");
-        return new JsonObject().put("type", "object").put("maxProperties", MAX).put("additionalProperties", limit);
+                .put("pattern", "^ *(" + PERCENT_PATTERN + "|" + IntegerType.SIZE_PATTERN + ") *$");
+        return new JsonObject()
+                .put("type", JsonArray.of("object", "string"))
+                .put("maxProperties", MAX)
+                .put("additionalProperties", limit);
     }
 }

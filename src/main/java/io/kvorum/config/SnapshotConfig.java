@@ -8,7 +8,7 @@ package io.kvorum.config;
 public record SnapshotConfig(int intervalSeconds) {
     static final ConfigField<Long> INTERVAL = ConfigField.integer(
             "snapshot.intervalSeconds",
-            "seconds",
+            Unit.SECONDS,
             60,
             1,
             86_400,

@@ -26,7 +26,7 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
 
     static final ConfigField<Long> CACHE = ConfigField.of(
             "storage.cacheBytes",
-            new OptionalType<>(new IntegerType(16L << 20, 1L << 40)),
+            new OptionalType<>(new IntegerType(Unit.BYTES, 16L << 20, 1L << 40)),
             DEFAULT.cacheBytes(),
             "Off-heap memory for the disk engine's cache, indexes, filters and write buffers. The default depends"
                     + " on available memory.");

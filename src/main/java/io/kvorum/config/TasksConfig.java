@@ -13,7 +13,7 @@ public record TasksConfig(Long maxBytesPerSecond) {
 
     static final ConfigField<Long> MAX_RATE = ConfigField.of(
             "tasks.maxBytesPerSecond",
-            new OptionalType<>(new IntegerType(64L << 10, 1L << 40)),
+            new OptionalType<>(new IntegerType(Unit.BYTES_PER_SECOND, 64L << 10, 1L << 40)),
             DEFAULT.maxBytesPerSecond(),
             "Rate limit shared by this node's rebuilds, transfers, moves, cleanup and repairs; each backup or restore"
                     + " keeps to it separately. Changes in the configuration file apply without a restart.");

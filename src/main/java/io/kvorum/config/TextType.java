@@ -1,12 +1,15 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** A string that matches a pattern and, where a pattern cannot say it all, a predicate. */
 final class TextType extends ConfigType<String> {
+    private static final String QUOTE_IT = "; put the value in quotes";
+
     private final String what;
     private final Pattern pattern;
     private final Predicate<String> also;
@@ -27,11 +30,16 @@ final class TextType extends ConfigType<String> {
 
     @Override
     String fromJson(JsonNode json, Complaint complaint) {
-        if (!json.isTextual()) {
-            complaint.add("", show(json), expected());
+        if (!isText(json)) {
+            complaint.add("", show(json), expected() + (json.isNumber() || json.isBoolean() ? QUOTE_IT : ""));
             return null;
         }
-        return json.textValue();
+        return json.asText();
+    }
+
+    /** A whole number counts as its digits. Other numbers and booleans have lost their spelling: 1.10 is 1.1, and "no" is false. */
+    static boolean isText(JsonNode json) {
+        return json.isTextual() || json.isIntegralNumber();
     }
 
     @Override
@@ -75,6 +83,6 @@ final class TextType extends ConfigType<String> {
 
     @Override
     JsonObject schema() {
-        return new JsonObject().put("type", "string").put("pattern", pattern.pattern());
+        return new JsonObject().put("type", JsonArray.of("string", "integer")).put("pattern", pattern.pattern());
     }
 }

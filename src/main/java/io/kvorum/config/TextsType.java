@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Several strings of one kind: an array in the file, elsewhere with commas between them. */
+/** Several strings of one kind: an array, or one string with commas between them. */
 final class TextsType extends ConfigType<List<String>> {
     private static final int MAX = 100;
 
@@ -21,9 +21,11 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     List<String> fromJson(JsonNode json, Complaint complaint) {
+        if (json.isTextual()) {
+            return fromText(json.textValue(), complaint);
+        }
         if (!json.isArray() || !items(json).allMatch(JsonNode::isTextual)) {
-            String wanted = json.isTextual() ? "an array of strings; enclose the value in square brackets" : expected();
-            complaint.add("", show(json), wanted);
+            complaint.add("", show(json), expected());
             return List.of();
         }
         return items(json).map(JsonNode::textValue).toList();
@@ -79,6 +81,9 @@ final class TextsType extends ConfigType<List<String>> {
 
     @Override
     JsonObject schema() {
-        return new JsonObject().put("type", "array").put("maxItems", MAX).put("items", item.schema());
+        return new JsonObject()
+                .put("type", JsonArray.of("array", "string"))
+                .put("maxItems", MAX)
+                .put("items", item.schema());
     }
 }

@@ -12,7 +12,7 @@ public record TombstonesConfig(long keepSeconds) {
 
     static final ConfigField<Long> KEEP = ConfigField.integer(
             "tombstones.keepSeconds",
-            "seconds",
+            Unit.SECONDS,
             864_000,
             0,
             3_153_600_000L,

@@ -20,11 +20,11 @@ public record WalConfig(FsyncPolicy fsync, long fsyncIntervalMs, long segmentByt
                     + " \"always\" preserves every acknowledged write if the machine crashes.");
 
     static final ConfigField<Long> FSYNC_INTERVAL = ConfigField.integer(
-            "wal.fsyncIntervalMs", "ms", 100, 1, 60_000, "Time between fsyncs when wal.fsync is \"interval\".");
+            "wal.fsyncIntervalMs", Unit.MILLIS, 100, 1, 60_000, "Time between fsyncs when wal.fsync is \"interval\".");
 
     static final ConfigField<Long> SEGMENT = ConfigField.integer(
             "wal.segmentBytes",
-            "bytes",
+            Unit.BYTES,
             67_108_864,
             65_536,
             1_073_741_824,

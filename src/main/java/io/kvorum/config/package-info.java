@@ -8,7 +8,7 @@
  * follow it, and tests hold them to it.
  *
  * <p>Package rule: of the packages above, imports {@code failure}, {@code text} and the types that settings have, from {@code version},
- * {@code ring}, {@code cluster}, {@code storage} and {@code replication}; of Vert.x only {@code JsonObject} and {@code JsonArray}.
+ * {@code ring}, {@code cluster}, {@code storage} and {@code replication}; of Vert.x only its JSON classes.
  * Reading a file is its only effect on the world, so load before an event loop waits for it.
  */
 package io.kvorum.config;

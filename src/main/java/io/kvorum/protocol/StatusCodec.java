@@ -212,7 +212,7 @@ public final class StatusCodec {
                 .filter(quota -> text(quota, "prefix") != null)
                 .map(quota -> new QuotaStatus(
                         text(quota, "prefix"),
-                        number(quota, "percent"),
+                        quota.getValue("percent") instanceof Number percent ? percent : null,
                         Objects.requireNonNullElse(number(quota, "usedBytes"), 0L),
                         Objects.requireNonNullElse(number(quota, "limitBytes"), 0L),
                         Boolean.TRUE.equals(quota.getValue("full"))))

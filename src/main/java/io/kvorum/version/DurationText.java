@@ -5,6 +5,7 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -68,19 +69,22 @@ public final class DurationText {
      * @param bare the unit to assume for a number without one
      */
     public static OptionalLong millis(String text, TimeUnit bare) {
-        String said = text.strip().toLowerCase(Locale.ROOT);
-        BigDecimal nanos;
-        if (BARE.matcher(said).matches()) {
-            nanos = times(said, bare.toNanos(1));
-        } else {
-            nanos = said.startsWith("p") ? isoNanos(said) : nanosOfParts(said);
-        }
+        BigDecimal nanos = nanos(text, bare).orElse(null);
         return nanos == null
                 ? OptionalLong.empty()
                 : OptionalLong.of(nanos.movePointLeft(MILLI_DIGITS)
                         .setScale(0, RoundingMode.CEILING)
                         .min(MAX_MILLIS)
                         .longValue());
+    }
+
+    /** Like {@link #millis}, in nanoseconds and exact. */
+    public static Optional<BigDecimal> nanos(String text, TimeUnit bare) {
+        String said = text.strip().toLowerCase(Locale.ROOT);
+        if (BARE.matcher(said).matches()) {
+            return Optional.of(times(said, bare.toNanos(1)));
+        }
+        return Optional.ofNullable(said.startsWith("p") ? isoNanos(said) : nanosOfParts(said));
     }
 
     /**

@@ -195,6 +195,7 @@ class CredentialsTest {
                 "'endpoints':['https://ann:s3cr3t@h']",
                 "'endpoints':['ann:p@/s3cr3t@h:1 ']",
                 "'endpoints':'ann:s3cr3t@h'",
+                "'endpoints':'ann:s3cr3t,x@h:1,i:1'",
                 "'endpoints':['h:1?token=s3cr3t']"
             })
     void bad_options_are_refused_without_the_secret(String members) {

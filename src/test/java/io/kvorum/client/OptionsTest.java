@@ -94,13 +94,16 @@ class OptionsTest {
             delimiter = '|',
             value = {
                 "{} | \"endpoints\" must be a JSON array of strings",
-                "{\"endpoints\":\"h:1\"} | \"endpoints\" must be a JSON array of strings, as in {\"endpoints\": [\"localhost:8080\"]}, got h:1",
+                "{\"endpoints\":7} | or one comma-separated string, as in {\"endpoints\": [\"localhost:8080\"]}, got 7",
+                "{\"endpoints\":\" , \"} | at least one endpoint",
                 "{\"endpoints\":[7]} | \"endpoints\" must be a JSON array",
                 "{\"endpoints\":[]} | at least one endpoint",
                 "{\"endpoints\":[\"ftp://h\"]} | An endpoint must look like",
                 "{\"endpoints\":[\"h:1\"],\"timeout\":5} | unknown field \"timeout\". Valid fields: backoffMs, batching,"
                         + " connectTimeoutMs,",
-                "{\"endpoints\":[\"h:1\"],\"timeoutMs\":\"5s\"} | \"timeoutMs\" must be a whole number",
+                "{\"endpoints\":[\"h:1\"],\"timeoutMs\":\"5MB\"} | \"timeoutMs\" must be a whole number or a duration",
+                "{\"endpoints\":[\"h:1\"],\"maxAnswerBytes\":\"5M\"} | either 5MB (5000000 bytes) or 5MiB (5242880 bytes)",
+                "{\"endpoints\":[\"h:1\"],\"batching\":\"maybe\"} | \"batching\" must be true or false",
                 "{\"endpoints\":[\"h:1\"],\"timeoutMs\":0} | at least 1 ms",
                 "{\"endpoints\":[\"h:1\"],\"connections\":0} | \"connections\" must be between 1 and 2147483647, got 0",
                 "{\"endpoints\":[\"h:1\"],\"maxAnswerBytes\":4294967297} | \"maxAnswerBytes\" must be between 1 and",
@@ -109,6 +112,17 @@ class OptionsTest {
         assertThatThrownBy(() -> KvClientOptions.fromJson(new JsonObject(json)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(expected);
+    }
+
+    @Test
+    void every_option_may_be_text_as_in_a_system_property() {
+        JsonObject json = new JsonObject("""
+                {"endpoints": "a:1, https://b:2,", "timeoutMs": "3s", "connectTimeoutMs": "250", "backoffMs": "1.5s",
+                 "connections": "4", "waitQueue": " 7 ", "maxAnswerBytes": "64Mi", "batching": "true", "retryWrites": "FALSE"}""");
+
+        assertThat(KvClientOptions.fromJson(json).toJson().encode()).isEqualTo(new JsonObject("""
+                {"endpoints": ["a:1", "https://b:2"], "timeoutMs": 3000, "connectTimeoutMs": 250, "backoffMs": 1500,
+                 "connections": 4, "waitQueue": 7, "maxAnswerBytes": 67108864, "batching": true, "retryWrites": false}""").encode());
     }
 
     @Test

@@ -53,6 +53,8 @@ final class ConfigDocuments {
                 .put(
                         "description",
                         "See src/docs/reference/configuration.md, which also has the rules between settings.")
+                .put("allowComments", true)
+                .put("allowTrailingCommas", true)
                 .put("type", "object")
                 .put("properties", properties)
                 .put("additionalProperties", false);

@@ -52,9 +52,9 @@ class ConfigErrorsTest {
                 "{\"http\": {\"port\": 1}| 1 | Unexpected end-of-input",
                 "{\"http\":~  {\"port\": }}| 2 | Unexpected character ('}'",
                 "{\"http\": {}} {} | 1 | unexpected text after the end",
-                "{// comment~} | 1 | comment",
-                "{'http': {}} | 1 | Unexpected character (''",
-                "{\"http\": {},} | 1 | Unexpected character ('}'",
+                "{/* comment~} | 2 | comment",
+                "{'http': {}} | 1 | straight double quotes",
+                "{\"http\": {},,} | 1 | Unexpected character (','",
                 "{\"a\": NaN} | 1 | NaN"
             })
     void broken_json_is_reported_with_its_line(String json, int line, String reason) {
@@ -62,7 +62,7 @@ class ConfigErrorsTest {
         assertThat(error.path()).isEmpty();
         assertThat(error.source()).startsWith("test.json:" + line + ":");
         assertThat(error.found()).startsWith("invalid JSON (").contains(reason).doesNotContain("Source");
-        assertThat(error.expected()).isEqualTo("standard syntax without comments");
+        assertThat(error.expected()).isEqualTo("valid JSON");
     }
 
     @Test
@@ -149,14 +149,14 @@ class ConfigErrorsTest {
             value = {
                 "{\"http\": 8080}              | http      | 8080     | a JSON object",
                 "{\"$schema\": 1}              | $schema   | 1        | a string",
-                "{\"http\": {\"port\": \"80\"}} | http.port | \"80\" | an integer between -1 and 65535",
+                "{\"http\": {\"port\": \"80s\"}} | http.port | \"80s\" | an integer between -1 and 65535",
                 "{\"http\": {\"port\": 80.5}}  | http.port | 80.5     | an integer",
                 "{\"http\": {\"port\": true}}  | http.port | true     | an integer",
                 "{\"http\": {\"port\": null}}  | http.port | null     | an integer",
                 "{\"http\": {\"port\": 1e99999999}} | http.port | 1E+99999999 | an integer",
                 "{\"http\": {\"port\": 65536}} | http.port | 65536    | an integer between -1 and 65535",
                 "{\"http\": {\"port\": -2}}    | http.port | -2       | an integer between -1 and 65535",
-                "{\"http\": {\"host\": 1}}     | http.host | 1        | a string containing a host name",
+                "{\"http\": {\"host\": 1.5}}   | http.host | 1.5      | put the value in quotes",
                 "{\"http\": {\"host\": \"a:1\"}} | http.host | \"a:1\" | a host name",
                 "{\"http\": {\"host\": \"300.1.1.1\"}} | http.host | \"300.1.1.1\" | a host name",
                 "{\"http\": {\"advertised\": 1}} | http.advertised | 1 | host:port",
@@ -174,7 +174,7 @@ class ConfigErrorsTest {
                 "{\"cluster\": {\"peers\": {}}} | cluster.peers | {} | a list of at most 255",
                 "{\"cluster\": {\"peers\": [1]}} | cluster.peers[0] | 1 | an object",
                 "{\"cluster\": {\"peers\": [{\"address\": \"a:1\"}]}} | cluster.peers[0].id | nothing | a string",
-                "{\"cluster\": {\"peers\": [{\"id\": 1, \"address\": \"a:1\"}]}} | cluster.peers[0].id | 1 | a string",
+                "{\"cluster\": {\"peers\": [{\"id\": true, \"address\": \"a:1\"}]}} | cluster.peers[0].id | true | a string",
                 "{\"cluster\": {\"peers\": [{\"id\": \"a\"}]}} | cluster.peers[0].address | nothing | a string",
                 "{\"cluster\": {\"peers\": [{\"id\": \"-\", \"address\": \"a:1\"}]}} | cluster.peers[0].id | \"-\" | 1 to 64",
                 "{\"cluster\": {\"join\": \"nowhere\"}} | cluster.join | \"nowhere\" (the port is missing) | host:port",

@@ -88,8 +88,8 @@ class ConfigFloodTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"+1", "\u0663", " 1", "1 ", "1.0", "1e0", "0x1", "-", "99999999999999999999"})
-    void a_number_in_a_text_has_digits_and_nothing_else(String text) {
+    @ValueSource(strings = {"+1", "\u0663", "1 1", "1.5", "1s", "1e0", "0x1", "-", "99999999999999999999"})
+    void a_count_in_a_text_is_a_plain_whole_number(String text) {
         assertThat(errors(Optional.empty(), Map.of("KVORUM_QUORUM_W", text), Map.of()))
                 .singleElement()
                 .satisfies(error -> assertThat(error.expected()).startsWith("an integer between 1 and "));

@@ -1,10 +1,13 @@
 package io.kvorum.fuzz;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -19,14 +22,18 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.fuzz.Input.Origin;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +50,10 @@ class ConfigFuzzTest {
     private static final int ALLOWANCE = 4 << 20;
 
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .enable(
+                            JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                            JsonReadFeature.ALLOW_YAML_COMMENTS,
+                            JsonReadFeature.ALLOW_TRAILING_COMMA)
                     .streamReadConstraints(
                             StreamReadConstraints.builder().maxNestingDepth(32).build())
                     .build())
@@ -85,6 +96,7 @@ class ConfigFuzzTest {
                 "{\"node\":{\"id\":\"n1\",\"dataDir\":\"/var/lib/kv orum\"},\"http\":{\"host\":\"::1\",\"port\":0}}",
                 "{\"cluster\":{\"peers\":[{\"id\":\"a\",\"address\":\"[::1]:1\"},{\"id\":\"b\",\"address\":\"h:2\"}]}}",
                 "{\"cluster\":{\"join\":\"localhost:9\",\"vnodes\":4096},\"limits\":{\"valueBytes\":1e3}}",
+                "{// why\n\"wal\":{\"segmentBytes\":\"64MiB\",},/* and */\"quorum\":{\"timeoutMs\":\"3s\",\"n\":\"1\"}}",
                 "{\"wal\":{\"fsync\":\"interval\"},\"log\":{\"level\":\"debug\",\"format\":\"json\"}}"));
         return corpus;
     }
@@ -122,7 +134,10 @@ class ConfigFuzzTest {
     }
 
     /** The mapper's tree, null when it finds none. */
-    private static JsonNode tree(byte[] bytes) {
+    private static JsonNode tree(byte[] saved) {
+        String mark = new String(saved, 0, Math.min(2, saved.length), ISO_8859_1);
+        boolean isWide = mark.equals("\u00fe\u00ff") || mark.equals("\u00ff\u00fe");
+        byte[] bytes = isWide ? new String(saved, UTF_16).getBytes(UTF_8) : saved;
         try {
             UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             JsonNode tree = MAPPER.readTree(bytes);
@@ -237,18 +252,20 @@ class ConfigFuzzTest {
             for (Map.Entry<String, JsonNode> top : tree(input.bytes()).properties()) {
                 if (top.getValue().isObject()) {
                     for (Map.Entry<String, JsonNode> setting : top.getValue().properties()) {
-                        assertInForce(
-                                setting.getValue(),
-                                effective.getJsonObject(top.getKey()).getValue(setting.getKey()));
+                        assertInForce(top.getKey() + "." + setting.getKey(), setting.getValue(), effective);
                     }
                 } else if (!top.getKey().equals("$schema")) {
-                    assertInForce(top.getValue(), effective.getValue(top.getKey()));
+                    assertInForce(top.getKey(), top.getValue(), effective);
                 }
             }
         }
 
-        private static void assertInForce(JsonNode said, Object effective) throws IOException {
-            JsonNode found = MAPPER.readTree(io.vertx.core.json.Json.encode(effective));
+        private static void assertInForce(String path, JsonNode said, JsonObject effective) throws IOException {
+            if (said.isTextual()) {
+                Texts.assertInForce(ConfigFields.find(path).orElseThrow(), said.textValue(), effective);
+                return;
+            }
+            JsonNode found = MAPPER.readTree(effective.encode()).at("/" + path.replace('.', '/'));
             Verify.that(same(said, found), "it says " + said + ", in force is " + found);
         }
 
@@ -256,9 +273,12 @@ class ConfigFuzzTest {
             if (said.isNumber() && found.isNumber()) {
                 return said.decimalValue().compareTo(found.decimalValue()) == 0;
             }
+            if (found.isTextual() && (said.isIntegralNumber() || said.isBoolean())) {
+                return found.textValue().equals(said.isBoolean() && !said.booleanValue() ? "off" : said.asText());
+            }
             if (said.isArray() && found.path(0).isObject() && said.size() == found.size()) {
                 for (int i = 0; i < said.size(); i++) {
-                    if (!said.get(i).get("id").equals(found.get(i).get("id"))
+                    if (!same(said.get(i).get("id"), found.get(i).get("id"))
                             || !same(said.get(i).get("address"), found.get(i).get("address"))) {
                         return false;
                     }
@@ -297,6 +317,9 @@ class ConfigFuzzTest {
                 "2",
                 "3",
                 "8080",
+                "64MiB",
+                "1.5 GB",
+                "3s",
                 "true",
                 "lww",
                 "siblings",
@@ -308,9 +331,12 @@ class ConfigFuzzTest {
                 "localhost:9",
                 "a=h:1,b=[::1]:2",
                 "a = h:1",
-                "a/=40%, b=2KiB,c=7",
+                "a/=12.5%, b=2KiB,c=7",
                 "/var/lib",
                 "");
+
+        private static final Map<String, Double> MILLIS =
+                Map.of("ns", 1e-6, "us", 1e-3, "ms", 1.0, "s", 1e3, "m", 6e4, "h", 36e5, "d", 864e5, "w", 6048e5);
 
         private final Draft draft = new Draft();
 
@@ -378,10 +404,9 @@ class ConfigFuzzTest {
             if (found == null) {
                 same = said.isEmpty();
             } else if (found instanceof Number number) {
-                same = said.matches("-?[0-9]+")
-                        && new java.math.BigInteger(said).longValueExact() == number.longValue();
+                same = amount(said, field.path().endsWith("Seconds") ? 1_000 : 1) == number.longValue();
             } else if (found instanceof Boolean flag) {
-                same = said.equalsIgnoreCase(flag.toString());
+                same = said.strip().equalsIgnoreCase(flag.toString());
             } else if (found instanceof io.vertx.core.json.JsonArray texts
                     && !field.name().equals("peers")) {
                 same = texts.getList()
@@ -407,17 +432,36 @@ class ConfigFuzzTest {
             Verify.that(same, field + " was said to be " + said + ", in force is " + found);
         }
 
+        /** Adds up the numbers in a text that the loader accepted, each times its unit. A duration is divided by the setting's. */
+        private static long amount(String said, long millisPerUnit) {
+            Matcher part = Pattern.compile("(-?[0-9.]+)[\\h\\p{javaWhitespace}]*([a-z]*)")
+                    .matcher(said.toLowerCase(Locale.ROOT));
+            BigDecimal sum = BigDecimal.ZERO;
+            while (part.find()) {
+                String unit = part.group(2);
+                BigDecimal factor = BigDecimal.ONE;
+                if (unit.matches("[kmgt](i|ib|b)")) {
+                    factor = BigDecimal.valueOf(unit.contains("i") ? 1024 : 1000)
+                            .pow("kmgt".indexOf(unit.charAt(0)) + 1);
+                } else if (MILLIS.containsKey(unit)) {
+                    factor = BigDecimal.valueOf(MILLIS.get(unit)).divide(BigDecimal.valueOf(millisPerUnit));
+                }
+                sum = sum.add(new BigDecimal(part.group(1)).multiply(factor));
+            }
+            return sum.longValue();
+        }
+
         /** By prefix, a percentage as text or a number of bytes. */
         private static Map<String, Object> quotas(String said) {
             Map<String, Object> quotas = new TreeMap<>();
             for (String pair : said.isEmpty() ? new String[0] : said.split(",", -1)) {
                 String limit = pair.substring(pair.lastIndexOf('=') + 1);
-                String unit = limit.replaceFirst("[0-9]+", "");
-                long amount = Long.parseLong(limit.substring(0, limit.length() - unit.length()));
-                int power = List.of("", "KiB", "MiB", "GiB", "TiB").indexOf(unit);
+                String share = limit.replaceAll("[%\\h\\p{javaWhitespace}]", "");
                 quotas.put(
                         pair.substring(0, pair.lastIndexOf('=')).stripLeading(),
-                        unit.equals("%") ? amount + "%" : (Object) (amount << (10 * power)));
+                        limit.contains("%")
+                                ? new BigDecimal(share).stripTrailingZeros().toPlainString() + "%"
+                                : (Object) amount(limit, 1));
             }
             return quotas;
         }

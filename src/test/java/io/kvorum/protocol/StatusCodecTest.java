@@ -47,7 +47,10 @@ class StatusCodecTest {
                 new ServedRequests(counts(7), counts(8), counts(9), counts(10), counts(11)),
                 new StorageStatus("disk", 6, 7, 8),
                 Sickness.DISK_HUNG,
-                List.of(new QuotaStatus("a/", 40L, 1, 2, true), new QuotaStatus("", null, 3, 4, false)),
+                List.of(
+                        new QuotaStatus("a/", 40L, 1, 2, true),
+                        new QuotaStatus("b/", 12.5, 1, 2, true),
+                        new QuotaStatus("", null, 3, 4, false)),
                 1L,
                 new OldFilesStatus(true, 12, List.of("/data/set-aside-1.ndjson")),
                 4_096L,

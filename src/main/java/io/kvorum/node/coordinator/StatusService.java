@@ -124,7 +124,7 @@ public final class StatusService {
         Quota quota = usage.quota();
         return new QuotaStatus(
                 quota.prefix(),
-                quota.isPercent() ? (Long) quota.limit() : null,
+                quota.isPercent() ? (Double) quota.percent() : null,
                 usage.usedBytes(),
                 usage.limitBytes(),
                 usage.isFull());

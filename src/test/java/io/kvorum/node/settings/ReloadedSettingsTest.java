@@ -35,10 +35,12 @@ class ReloadedSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cache                 | a list of prefix=limit pairs
-            a=2GB                 | ("2GB") for the prefix "a"
-            a=-1                  | a size such as 2GiB or a percentage
+            a=2GX                 | ("2GX") for the prefix "a"
+            a=-1                  | between 0 and 1024TiB
             a=101%                | between 0% and 100%
-            a=9999999999999999TiB | 1024TiB
+            a=1025TiB             | 1024TiB
+            a=100.5%              | between 0% and 100%
+            a=9999999999999999TiB | a size such as 2GiB
             a=1,a=2               | two quotas for the prefix "a"
             """)
     void a_bad_quota_is_explained(String text, String explanation) {

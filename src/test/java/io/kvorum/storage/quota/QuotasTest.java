@@ -8,6 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class QuotasTest {
+    @Test
+    void a_share_may_have_a_fraction() {
+        assertThat(Quota.ofPercent("k", 12.5).limitBytes(8_000)).isEqualTo(1_000);
+    }
+
     private long nanos;
 
     @Test

@@ -1,0 +1,109 @@
+package io.kvorum.config;
+
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds a node's settings in the configuration of a verticle. That may also hold the application's own settings, and, from
+ * vertx-config, all environment variables and system properties of the process.
+ *
+ * <p>A setting may be nested, have a dotted key, or be a {@code KVORUM_} variable. The last one in the object wins, as the last
+ * store does in vertx-config. Any other key is an error, so that no typo goes unnoticed. The exceptions are foreign variables
+ * and system properties and, if there is a {@value #SECTION} section, everything outside it.
+ */
+public final class DeploymentConfig {
+    private static final String SECTION = "kvorum";
+    private static final String PREFIX = SECTION + ".";
+    private static final Pattern VARIABLE = Pattern.compile("[A-Z_][A-Z0-9_]+");
+
+    /**
+     * One value.
+     *
+     * @param key a dotted path, or the name of a variable
+     */
+    record Entry(String key, Object value) {
+        boolean isVariable() {
+            return key.startsWith(ConfigLoader.ENV_PREFIX);
+        }
+    }
+
+    private final Set<String> variables;
+    private final Set<String> properties;
+
+    private DeploymentConfig(Set<String> variables, Set<String> properties) {
+        this.variables = variables;
+        this.properties = properties;
+    }
+
+    /** @throws ConfigException with all errors */
+    public static KvorumConfig read(JsonObject config) {
+        return read(config, System.getenv().keySet(), System.getProperties().stringPropertyNames());
+    }
+
+    /** Reads the configuration in a process with these names of environment variables and system properties. */
+    static KvorumConfig read(JsonObject config, Set<String> variables, Set<String> properties) {
+        return new DeploymentConfig(variables, properties).load(config);
+    }
+
+    private KvorumConfig load(JsonObject config) {
+        List<Entry> all = new ArrayList<>();
+        flatten("", config, all);
+        all.removeIf(this::isForeign);
+        // -Dkvorum.http.port overrides one setting, and must not hide those of a file that has no such section.
+        boolean hasSection = all.stream().anyMatch(entry -> isInSection(entry) && !properties.contains(entry.key()));
+        List<Entry> settings = all.stream()
+                .filter(entry -> !hasSection || isInSection(entry) || entry.isVariable())
+                .filter(entry -> !(entry.key().equals(SECTION) && entry.value() instanceof JsonObject))
+                .map(entry -> new Entry(withoutPrefix(entry.key()), entry.value()))
+                .toList();
+        return ConfigLoader.fromEntries(
+                settings,
+                hasSection
+                        ? ""
+                        : "; if the key is the application's, put the node's settings under \"" + SECTION + "\"");
+    }
+
+    /** An empty {@value #SECTION} section is kept, because it says that the other keys are not the node's. */
+    private static void flatten(String prefix, JsonObject object, List<Entry> into) {
+        for (Map.Entry<String, Object> member : object) {
+            String key = prefix + member.getKey();
+            if (member.getValue() instanceof JsonObject section
+                    && (key.equals(SECTION) ? !section.isEmpty() : ConfigFields.isSection(withoutPrefix(key)))) {
+                flatten(key + ".", section, into);
+            } else {
+                into.add(new Entry(key, member.getValue()));
+            }
+        }
+    }
+
+    private static boolean isInSection(Entry entry) {
+        return entry.key().equals(SECTION) || entry.key().startsWith(PREFIX);
+    }
+
+    private static String withoutPrefix(String key) {
+        return key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
+    }
+
+    private boolean isForeign(Entry entry) {
+        String key = entry.key();
+        String path = withoutPrefix(key);
+        if (entry.isVariable() || key.equals(SECTION) || ConfigFields.find(path).isPresent()) {
+            return false;
+        }
+        if (path.equals(ConfigLoader.SCHEMA_KEY)
+                || variables.contains(key)
+                || VARIABLE.matcher(key).matches()) {
+            return true;
+        }
+        // -Dkvorum.http.prot is a typo, whereas -Dhttp.proxyHost and -Dkvorum.memory are meant for others.
+        boolean isTypo = isInSection(entry) && ConfigFields.isSection(path.split("\\.", 2)[0]);
+        // A hierarchical store delivers java.version as the object "java".
+        boolean isParent =
+                entry.value() instanceof JsonObject && properties.stream().anyMatch(name -> name.startsWith(key + "."));
+        return !isTypo && (properties.contains(key) || isParent);
+    }
+}
