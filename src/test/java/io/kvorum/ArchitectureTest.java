@@ -355,7 +355,8 @@ class ArchitectureTest {
     void only_adapters_use_the_internals_of_vertx() {
         noClasses()
                 .that()
-                .haveNameNotMatching("io\\.kvorum\\.runtime\\.(Vertx(Contexts|Netty|Names)|FreshNames|WebRequests)")
+                .haveNameNotMatching(
+                        "io\\.kvorum\\.runtime\\.(Vertx(Contexts|Deployments|Netty|Names)|FreshNames|WebRequests)")
                 .and()
                 .doNotHaveFullyQualifiedName("io.kvorum.tls.Pem")
                 .should()

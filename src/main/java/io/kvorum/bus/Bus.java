@@ -25,6 +25,6 @@ public interface Bus {
     /** A handler's registration at an address. */
     interface Registration {
         /** Removes the handler, so that further requests to its address fail. */
-        Future<Void> unregister();
+        void unregister();
     }
 }

@@ -10,10 +10,16 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The senders of one instance share a lock, which handlers never wait for. A loop with its own instance therefore
  * never waits for another loop.
+ *
+ * <p>An application's interceptors see these messages as empty JSON objects. They may delay a message or continue on another
+ * thread: the handler still gets each sender's requests in order, on its own event loop.
  */
 public final class VertxBus implements Bus {
     private static final Logger LOG = LoggerFactory.getLogger(VertxBus.class);
@@ -115,13 +124,56 @@ public final class VertxBus implements Bus {
         return (Future<A>) delivery.answer.future();
     }
 
-    /** The body of an event bus message: requests to one address, in the order in which they were sent. */
-    private record Deliveries(List<Delivery> all) {}
+    /** The requests of one event bus message, in the order in which they were sent. Only one thread gets to take them. */
+    private static final class Batch {
+        private final AtomicReference<List<Delivery>> untaken;
+
+        Batch(List<Delivery> deliveries) {
+            untaken = new AtomicReference<>(deliveries);
+        }
+
+        List<Delivery> take() {
+            return untaken.getAndSet(List.of());
+        }
+
+        boolean isTaken() {
+            return untaken.get().isEmpty();
+        }
+
+        boolean isAwaited() {
+            return untaken.get().stream()
+                    .anyMatch(delivery -> !delivery.answer.future().isComplete());
+        }
+    }
+
+    /**
+     * The body of an event bus message. It is an empty JSON object, because interceptors commonly expect one, and must not log
+     * the keys and values of the node's clients. The fields are transient for serializers that use reflection.
+     */
+    private static final class Envelope extends JsonObject {
+        private final transient Batch batch;
+        private final transient Queue<Batch> inTransit;
+
+        Envelope(Batch batch, Queue<Batch> inTransit) {
+            this.batch = batch;
+            this.inTransit = inTransit;
+        }
+
+        /** Takes the requests, preceded by any earlier ones of the same sender that an interceptor is holding back. */
+        void open(Consumer<Delivery> each) {
+            while (!batch.isTaken()) {
+                Objects.requireNonNullElse(inTransit.poll(), batch).take().forEach(each);
+            }
+        }
+    }
 
     /** The sender for one address, which batches the requests of a loop turn. */
     private final class Sender {
         private final String address;
         private final MessageProducer<Object> producer;
+
+        /** The batches that were sent and have not reached the handler, the oldest first. */
+        private final Queue<Batch> inTransit = new ConcurrentLinkedQueue<>();
 
         /** The unsent batch that further requests from the same loop may join; null if there is none. */
         private List<Delivery> gathered;
@@ -168,14 +220,18 @@ public final class VertxBus implements Bus {
         }
 
         private void write(List<Delivery> message) {
-            producer.write(new Deliveries(message))
-                    .onFailure(failure -> message.forEach(delivery -> delivery.failed(undelivered(address, failure))));
+            Batch batch = new Batch(message);
+            inTransit.add(batch);
+            producer.write(new Envelope(batch, inTransit)).onFailure(failure -> {
+                inTransit.remove(batch);
+                batch.take().forEach(delivery -> delivery.failed(undelivered(address, failure)));
+            });
         }
     }
 
     private static KvorumException undelivered(String address, Throwable cause) {
         if (cause instanceof ReplyException reply && reply.failureType() == ReplyFailure.NO_HANDLERS) {
-            return new KvorumException(FailureCode.NOT_READY, "The node is starting or stopping; try again");
+            return LocalConsumer.notReady();
         }
         return new KvorumException(FailureCode.INTERNAL, "The request to " + address + " failed: " + cause);
     }
@@ -226,13 +282,19 @@ public final class VertxBus implements Bus {
                     FailureCode.OUTCOME_UNKNOWN,
                     "Internal request " + delivery.request.getClass().getSimpleName() + " timed out"));
         }
+        if (!late.isEmpty()) {
+            // Otherwise an interceptor that drops every message would make these queues grow without limit.
+            senders.values().forEach(sender -> sender.inTransit.removeIf(batch -> !batch.isAwaited()));
+        }
     }
 
     @Override
     public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
-        return vertx.eventBus().localConsumer(address, message -> ((Deliveries) message.body())
-                .all()
-                .forEach(delivery -> answer(delivery, handler)))::unregister;
+        Consumer<Delivery> answer = delivery -> answer(delivery, handler);
+        return new LocalConsumer(
+                vertx, address, message -> ((Envelope) message.body()).open(answer), (message, refusal) -> ((Envelope)
+                                message.body())
+                        .open(delivery -> delivery.failed(refusal)));
     }
 
     private static void answer(Delivery delivery, Function<BusMessage<?>, Future<?>> handler) {

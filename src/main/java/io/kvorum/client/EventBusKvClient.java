@@ -114,7 +114,8 @@ final class EventBusKvClient extends AbstractKvClient {
             String operation, JsonObject request, Duration timeout, boolean write, Function<JsonObject, T> parser) {
         String address = addresses.kv(operation);
         long millis = (timeout != null ? timeout : defaultTimeout).toMillis();
-        DeliveryOptions delivery = new DeliveryOptions().setSendTimeout(millis);
+        // Without localOnly, a clustered Vert.x would first ask its cluster manager where the node is.
+        DeliveryOptions delivery = new DeliveryOptions().setSendTimeout(millis).setLocalOnly(true);
         return vertx.eventBus()
                 .request(address, request, delivery)
                 .compose(

@@ -5,15 +5,24 @@ import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.Libraries;
 import io.kvorum.node.Node;
+import io.kvorum.runtime.VertxContexts;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A Kvorum node that runs inside an application's own Vert.x. It serves HTTP like any other node, unless {@code http.port} is
  * -1, and any verticle of the application may use it over the event bus, with {@link #client()} or with plain JSON messages.
  *
  * <p>May be used from any thread. Several nodes may live in one Vert.x as long as their ids, ports and data directories
- * differ.
+ * differ. When Vert.x closes, the application's verticles stop first, and have 20 seconds in which they can still use the node.
+ * {@link KvorumVerticle} runs a node as a verticle.
  *
  * <pre>{@code
  * EmbeddedKvorum.start(vertx, KvorumConfig.defaults())
@@ -33,16 +42,49 @@ public final class EmbeddedKvorum {
     }
 
     /**
-     * Starts a node, and logs as warnings what is legal but risky about its configuration.
+     * Starts a node, and logs as warnings what is legal but risky about its configuration. If Vert.x uses
+     * vertx-micrometer-metrics, the node's meters also appear in its default registry.
      *
-     * @param config of a cluster best by {@link ConfigLoader#fromJson}, which derives three copies of each key from the
-     *     peers; {@link KvorumConfig#with} does not
-     * @return completes when the node serves requests; fails when it cannot start, with nothing left behind
+     * <p>The node outlives a verticle that calls this, unless that verticle's deployment fails.
+     *
+     * @param config of a cluster best by {@link ConfigLoader#fromJson(io.vertx.core.json.JsonObject)}, which derives three
+     *     copies of each key from the peers; {@link KvorumConfig#with} does not
+     * @return completes when the node serves requests; fails when it cannot start, with nothing left behind. It fails with an
+     *     {@code IllegalStateException} if this Vert.x has a node with the same id
      */
     public static Future<EmbeddedKvorum> start(Vertx vertx, KvorumConfig config) {
         Libraries.requireForNode();
+        return launch(vertx, config, VertxMeterRegistry.of(vertx));
+    }
+
+    /**
+     * Like {@link #start(Vertx, KvorumConfig)}, with the node's meters in this registry until the node stops. They carry its id
+     * as the tag {@code kvorum.node}.
+     */
+    public static Future<EmbeddedKvorum> start(Vertx vertx, KvorumConfig config, MeterRegistry meters) {
+        Libraries.requireForNode();
+        return launch(vertx, config, Objects.requireNonNull(meters, "meters"));
+    }
+
+    private static Future<EmbeddedKvorum> launch(Vertx vertx, KvorumConfig config, MeterRegistry metersOrNull) {
         String id = config.node().id();
-        return Node.start(vertx, config, false).map(node -> new EmbeddedKvorum(node, KvClient.eventBus(vertx, id), id));
+        return Node.start(vertx, config, false, metersOrNull).map(node -> {
+            Running running = new Running(new EmbeddedKvorum(node, KvClient.eventBus(vertx, id), id));
+            running(vertx).put(id, running);
+            node.stopped().onComplete(ended -> running(vertx).remove(id, running));
+            return running.kvorum();
+        });
+    }
+
+    /** Returns the node with this id in this Vert.x, such as that of a {@link KvorumVerticle}, between its start and its stop. */
+    public static Optional<EmbeddedKvorum> find(Vertx vertx, String id) {
+        return Optional.ofNullable(running(vertx).get(id)).map(Running::kvorum);
+    }
+
+    private record Running(EmbeddedKvorum kvorum) implements Shareable {}
+
+    private static LocalMap<String, Running> running(Vertx vertx) {
+        return vertx.sharedData().getLocalMap("kvorum-embedded");
     }
 
     /**
@@ -68,8 +110,27 @@ public final class EmbeddedKvorum {
         return node.failure();
     }
 
+    /**
+     * Succeeds while the node accepts requests, like {@code /health/ready}. Otherwise it fails with a
+     * {@link io.kvorum.failure.KvorumException} that gives the reason. With vertx-health-check:
+     *
+     * <pre>{@code
+     * checks.register("kvorum", promise -> kvorum.ready().map(Status.OK()).onComplete(promise));
+     * }</pre>
+     */
+    public Future<Void> ready() {
+        return node.ready();
+    }
+
+    boolean isVertxClosing() {
+        return node.isVertxClosing();
+    }
+
     /** Stops the node gracefully: finishes what is in flight, writes a snapshot, marks a clean shutdown. */
     public Future<Void> stop() {
-        return client.close().transform(closed -> node.stop());
+        Context caller = Vertx.currentContext();
+        Promise<Void> stopped = caller == null ? Promise.promise() : VertxContexts.promise(caller);
+        client.close().transform(closed -> node.stop()).onComplete(stopped);
+        return stopped.future();
     }
 }

@@ -4,6 +4,7 @@ import io.kvorum.access.Caller;
 import io.kvorum.bus.Addresses;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.JsonObjects;
+import io.kvorum.bus.LocalConsumer;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.VertxBus;
 import io.kvorum.config.KvorumConfig;
@@ -26,7 +27,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class KvBusRoutes {
     private final KeyRequests requests;
     private final WatchGateway watches;
     private final BusFollowers followers;
-    private final List<MessageConsumer<?>> consumers = new ArrayList<>();
+    private final List<LocalConsumer> consumers = new ArrayList<>();
     private final Promise<Void> finished = Promise.promise();
     /** The number of requests in progress, plus one for as long as new requests are accepted. */
     private int open = 1;
@@ -90,7 +90,7 @@ public final class KvBusRoutes {
      * @return completes when the requests in progress have been answered, at the latest after their {@code timeoutMs}
      */
     public Future<Void> stop() {
-        consumers.forEach(MessageConsumer::unregister);
+        consumers.forEach(LocalConsumer::unregister);
         ended();
         return finished.future();
     }
@@ -124,9 +124,11 @@ public final class KvBusRoutes {
     }
 
     private void serve(String name, boolean write, Function<Object, Future<JsonObject>> work) {
-        // The consumer is local, because in a clustered Vert.x another node with the same id would get every other
-        // request.
-        consumers.add(vertx.eventBus().localConsumer(addresses.kv(name), message -> answer(message, write, work)));
+        consumers.add(new LocalConsumer(
+                vertx,
+                addresses.kv(name),
+                message -> answer(message, write, work),
+                (message, refusal) -> refuse(message, write, refusal)));
     }
 
     private void answer(Message<Object> message, boolean write, Function<Object, Future<JsonObject>> work) {

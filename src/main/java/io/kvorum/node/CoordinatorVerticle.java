@@ -228,8 +228,10 @@ final class CoordinatorVerticle extends VerticleBase {
         if (service != null) {
             service.stop();
         }
-        return routes.stop()
-                .compose(finished -> Future.join(requests.unregister(), clusterHandlers.unregister()))
-                .onComplete(done -> loop.close());
+        return routes.stop().onComplete(finished -> {
+            requests.unregister();
+            clusterHandlers.unregister();
+            loop.close();
+        });
     }
 }

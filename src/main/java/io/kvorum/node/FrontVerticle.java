@@ -59,6 +59,8 @@ final class FrontVerticle extends VerticleBase {
 
     @Override
     public Future<?> stop() {
-        return requests.unregister().onComplete(done -> loop.close());
+        requests.unregister();
+        loop.close();
+        return Future.succeededFuture();
     }
 }

@@ -8,6 +8,8 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.IgnoredSettings;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.http.health.WarmUp;
@@ -15,6 +17,7 @@ import io.kvorum.http.internal.TakenCalls;
 import io.kvorum.http.server.ServerLoad;
 import io.kvorum.node.meters.DiskMeters;
 import io.kvorum.node.meters.JvmMeters;
+import io.kvorum.node.meters.MirroringRegistry;
 import io.kvorum.node.meters.QuotaMeters;
 import io.kvorum.node.meters.ReplicationMeters;
 import io.kvorum.node.meters.StorageMeters;
@@ -46,9 +49,12 @@ import io.kvorum.tls.NodeCertificates;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -111,12 +117,19 @@ public final class Node {
     private final RequestMemory memory;
     private final Promise<Void> started = Promise.promise();
     private final Promise<Void> failed = Promise.promise();
-    private final Closeable whenClosing = closing -> stop().onComplete(closing);
+    /** It has no context, so that a caller still gets the result after Vert.x has closed. */
+    private final Promise<Void> stopped = Promise.promise();
+
+    private final VertxNodes neighbours;
+    /** The context from which the node was started. */
+    private final Context starter;
+
+    private final Closeable whenStarterCloses = this::stopIfDeploymentFailed;
     private final List<String> servers = new ArrayList<>();
     private final Deque<String> deployed = new ArrayDeque<>();
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final StorageMeters storageMeters = new StorageMeters(registry, clock, this::fail);
-    private final ReplicationMeters replicationMeters = new ReplicationMeters(registry);
+    private final PrometheusMeterRegistry registry;
+    private final StorageMeters storageMeters;
+    private final ReplicationMeters replicationMeters;
     private FileDisk disk;
     private RocksTables tables;
     private DiskMeters diskMeters;
@@ -128,7 +141,7 @@ public final class Node {
     private boolean isRestart;
     private long filesTimer = -1;
     private long trimTimer = -1;
-    private Future<Void> stopped;
+    private boolean isStopping;
 
     private Node(
             Vertx vertx,
@@ -136,7 +149,10 @@ public final class Node {
             boolean salvage,
             int eventLoops,
             NodeTimers timers,
-            ConfigFile configFile) {
+            ConfigFile configFile,
+            MeterRegistry applicationMeters) {
+        this.neighbours = VertxNodes.of(vertx);
+        this.starter = vertx.getOrCreateContext();
         this.loops = new EventLoops(vertx, eventLoops);
         this.vertx = vertx;
         this.config = config;
@@ -147,6 +163,11 @@ public final class Node {
         this.memory = new RequestMemory(NodeOptions.heapBytes(config));
         this.view = new NodeView(config.node().id(), state.node());
         this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
+        this.registry = applicationMeters == null
+                ? new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)
+                : new MirroringRegistry(applicationMeters, config.node().id());
+        this.storageMeters = new StorageMeters(registry, clock, this::fail);
+        this.replicationMeters = new ReplicationMeters(registry);
         this.access = new AccessControl(config, clock, registry);
         this.certificates = config.tls().isOn()
                 ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce))
@@ -161,9 +182,17 @@ public final class Node {
      *     fails
      */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage) {
+        return start(vertx, config, salvage, null);
+    }
+
+    /** Starts an embedded node whose meters also appear in the application's registry. */
+    public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage, MeterRegistry metersOrNull) {
         IgnoredSettings.whenEmbedded(config).forEach(LOG::warn);
+        int eventLoops = Objects.requireNonNullElse(config.node().eventLoops(), 1);
         return start(
-                vertx, config, salvage, Objects.requireNonNullElse(config.node().eventLoops(), 1));
+                vertx,
+                config,
+                () -> new Node(vertx, config, salvage, eventLoops, NodeTimers.DEFAULT, null, metersOrNull));
     }
 
     /** Starts a node on this many event loops, regardless of the configuration. */
@@ -185,23 +214,47 @@ public final class Node {
             int eventLoops,
             NodeTimers timers,
             ConfigFile fileOrNull) {
-        Node node = new Node(vertx, config, salvage, eventLoops, timers, fileOrNull);
-        // Without the hook, closing Vert.x would undeploy all verticles at once instead of in order.
-        VertxContexts.addCloseHook(vertx, node.whenClosing);
-        // Start in a separate context, because the caller's context may be gone by the time startup ends.
-        return apart(vertx, () -> Future.<Void>succeededFuture()
-                        .compose(begun -> node.startInOrder())
-                        .onComplete(node.started))
-                .map(node)
-                .recover(failure -> node.stop().transform(ignored -> Future.failedFuture(failure)));
+        return start(vertx, config, () -> new Node(vertx, config, salvage, eventLoops, timers, fileOrNull, null));
+    }
+
+    private static Future<Node> start(Vertx vertx, KvorumConfig config, Supplier<Node> create) {
+        Future<Node> added = VertxNodes.of(vertx).add(config.node().id(), create);
+        return added.succeeded() ? added.result().start() : added;
+    }
+
+    private Future<Node> start() {
+        if (starter.deploymentID() != null) {
+            VertxContexts.addCloseHook(starter, whenStarterCloses);
+        }
+        Promise<Node> result = VertxContexts.promise(starter);
+        apart(vertx, () -> Future.<Void>succeededFuture()
+                        .compose(begun -> startInOrder())
+                        .onComplete(started))
+                .map(this)
+                .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)))
+                .onComplete(result);
+        return result.future();
     }
 
     /**
-     * Runs work in a new context. Verticles deployed from the context of an application's verticle would become its
-     * children. They would be undeployed with it, all at once and before it had a chance to stop the node.
+     * A node may outlive the verticle that started it. But if that verticle's deployment fails, Vert.x may never call its
+     * {@code stop}, and nobody else knows of the node. A deployment that succeeded is still listed while its hooks run.
      */
-    private static Future<Void> apart(Vertx vertx, Supplier<Future<Void>> work) {
-        Promise<Void> done = VertxContexts.promise(vertx.getOrCreateContext());
+    private void stopIfDeploymentFailed(Completable<Void> closed) {
+        if (vertx.deploymentIDs().contains(starter.deploymentID())) {
+            closed.succeed();
+        } else {
+            stop().onComplete(closed);
+        }
+    }
+
+    /**
+     * Runs work in a new context, because the caller's may be gone before the work ends. Verticles deployed from the context
+     * of an application's verticle would also become its children. They would be undeployed with it, all at once and before
+     * it had a chance to stop the node.
+     */
+    static Future<Void> apart(Vertx vertx, Supplier<Future<Void>> work) {
+        Promise<Void> done = Promise.promise();
         VertxContexts.create(vertx).runOnContext(now -> Future.<Void>succeededFuture()
                 .compose(begun -> work.get())
                 .onComplete(done));
@@ -478,32 +531,67 @@ public final class Node {
         return failed.future();
     }
 
+    /** Succeeds while the node accepts requests, like {@code /health/ready}, and otherwise fails with the reason. */
+    public Future<Void> ready() {
+        HealthSource.Status status = state.status();
+        if (status == HealthSource.Status.UP) {
+            return Future.succeededFuture();
+        }
+        String stage = stopped.future().isComplete() ? "has stopped" : "is " + status.wireName();
+        String reason = failure().failed() ? "has failed: " + failure().cause().getMessage() : stage;
+        return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "The node " + reason));
+    }
+
+    /** Whether Vert.x has begun to close. It then stops the node, after the application's verticles. */
+    public boolean isVertxClosing() {
+        return neighbours.isClosing();
+    }
+
+    NodeTimers timers() {
+        return timers;
+    }
+
+    /** Returns the result of {@link #stop}, whoever calls it. */
+    public Future<Void> stopped() {
+        return stopped.future();
+    }
+
     /** Stops the node gracefully. Later calls return the result of the first. */
     public synchronized Future<Void> stop() {
-        if (stopped == null) {
+        if (!isStopping) {
+            isStopping = true;
             if (load != null) {
                 load.stopListening();
             }
             state.enter(HealthSource.Status.STOPPING);
             LOG.info("Node {} is stopping", config.node().id());
-            // The promise has no context, so that a caller still gets the result after Vert.x has closed.
-            Promise<Void> done = Promise.promise();
-            stopped = done.future();
             if (coordinator != null && !started.future().isComplete()) {
                 coordinator.giveUp();
             }
             // Wait for startup to end. A half-deployed verticle could not be undeployed, and would use the disk after
             // the lock is released.
-            started.future()
-                    .transform(ended -> undeployAll())
-                    .transform(result -> vertx.<Void>executeBlocking(this::closeDisk)
-                            .compose(closed -> result.succeeded()
-                                    ? Future.<Void>succeededFuture()
-                                    : Future.failedFuture(result.cause())))
-                    .onComplete(ended -> VertxContexts.removeCloseHook(vertx, whenClosing))
-                    .onComplete(done);
+            started.future().transform(ended -> apart(vertx, this::stopInOrder)).onComplete(stopped);
         }
-        return stopped;
+        return stopped.future();
+    }
+
+    private Future<Void> stopInOrder() {
+        return undeployAll()
+                .transform(result -> vertx.<Void>executeBlocking(this::closeDisk)
+                        .compose(closed -> result.succeeded()
+                                ? Future.<Void>succeededFuture()
+                                : Future.failedFuture(result.cause())))
+                .andThen(ended -> release());
+    }
+
+    /** The id is freed last, because its next node registers meters of the same names. */
+    private void release() {
+        try {
+            VertxContexts.removeCloseHook(starter, whenStarterCloses);
+            registry.close();
+        } finally {
+            neighbours.remove(config.node().id());
+        }
     }
 
     private Void closeDisk() throws Exception {

@@ -45,10 +45,6 @@ public final class VertxContexts {
         ((ContextInternal) context).closeFuture().add(hook);
     }
 
-    public static void removeCloseHook(Vertx vertx, Closeable hook) {
-        ((VertxInternal) vertx).removeCloseHook(hook);
-    }
-
     public static void removeCloseHook(Context context, Closeable hook) {
         ((ContextInternal) context).closeFuture().remove(hook);
     }

@@ -23,7 +23,7 @@ class NodeBusTest {
         @Override
         public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
             served.add(address);
-            return Future::succeededFuture;
+            return () -> {};
         }
     };
     private final NodeBus bus = new NodeBus(addresses, "node1");

@@ -10,11 +10,15 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -132,6 +136,45 @@ class VertxBusTest {
             assertThat(await(asked.get(i)).text()).isEqualTo(String.valueOf(i));
         }
         assertThat(messages).hasValue(2);
+    }
+
+    /** Holds back every message on its way to a handler, until the test lets it pass. */
+    private List<DeliveryContext<Object>> holdMessages() {
+        List<DeliveryContext<Object>> held = new CopyOnWriteArrayList<>();
+        vertx.eventBus().addInboundInterceptor(held::add);
+        return held;
+    }
+
+    @Test
+    void an_interceptor_that_reorders_messages_on_its_own_thread_changes_neither_order_nor_thread() {
+        List<DeliveryContext<Object>> held = holdMessages();
+        List<String> heard = new CopyOnWriteArrayList<>();
+        bus.serve("list", question -> {
+            heard.add(((Message) question).text() + (Context.isOnEventLoopThread() ? "" : " off the loop"));
+            return Future.succeededFuture();
+        });
+        List<Future<Message>> asked = Stream.of("a", "b", "c")
+                .map(text -> bus.ask("list", new Message(text), LONG))
+                .toList();
+        Awaitility.await().until(() -> held.size() == 3);
+
+        Stream.of(1, 2, 0).map(held::get).forEach(DeliveryContext::next);
+
+        await(Future.all(asked));
+        assertThat(heard).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void a_message_that_an_interceptor_holds_until_the_handler_is_gone_is_refused() {
+        List<DeliveryContext<Object>> held = holdMessages();
+        Bus.Registration registration = bus.serve("echo", Future::succeededFuture);
+        Future<Message> asked = bus.ask("echo", MESSAGE, LONG);
+        Awaitility.await().until(() -> held.size() == 1);
+
+        registration.unregister();
+        held.get(0).next();
+
+        assertFails(asked, FailureCode.NOT_READY);
     }
 
     @Test

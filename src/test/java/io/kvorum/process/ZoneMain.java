@@ -30,7 +30,8 @@ final class ZoneMain {
             2 * NodeTimers.DEFAULT.tickMillis(),
             NodeTimers.DEFAULT.farewellMillis(),
             NodeTimers.DEFAULT.peerStartupWaitMillis(),
-            NodeTimers.DEFAULT.warmUpMillis());
+            NodeTimers.DEFAULT.warmUpMillis(),
+            NodeTimers.DEFAULT.applicationStopMillis());
 
     private ZoneMain() {}
 

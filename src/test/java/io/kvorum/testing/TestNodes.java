@@ -25,7 +25,7 @@ import org.awaitility.core.ConditionFactory;
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(40);
-    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400, 0);
+    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400, 0, 4_000);
 
     private final Path directory;
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
@@ -56,7 +56,12 @@ public final class TestNodes implements AutoCloseable {
     public TestNodes withDefaultTimers() {
         NodeTimers usual = NodeTimers.DEFAULT;
         // No warm-up: the compiler of this JVM works for all tests.
-        timers = new NodeTimers(usual.tickMillis(), usual.farewellMillis(), usual.peerStartupWaitMillis(), 0);
+        timers = new NodeTimers(
+                usual.tickMillis(),
+                usual.farewellMillis(),
+                usual.peerStartupWaitMillis(),
+                0,
+                usual.applicationStopMillis());
         return this;
     }
 

@@ -10,7 +10,13 @@ package io.kvorum.node.settings;
  *     {@code PeerStartupWait}
  * @param warmUpMillis the maximum time that a restarted node delays a rolling restart while it warms up; see
  *     {@code WarmUp}
+ * @param applicationStopMillis the maximum time that a node in a closing Vert.x waits for the application's verticles to stop
  */
-public record NodeTimers(long tickMillis, long farewellMillis, long peerStartupWaitMillis, long warmUpMillis) {
-    public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000, 10_000);
+public record NodeTimers(
+        long tickMillis,
+        long farewellMillis,
+        long peerStartupWaitMillis,
+        long warmUpMillis,
+        long applicationStopMillis) {
+    public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000, 10_000, 20_000);
 }

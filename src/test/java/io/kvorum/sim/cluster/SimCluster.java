@@ -183,7 +183,12 @@ public final class SimCluster implements SimWire.WireSpy {
     }
 
     NodeTimers ticking(NodeTimers usual) {
-        return new NodeTimers(tickMillis, usual.farewellMillis(), usual.peerStartupWaitMillis(), usual.warmUpMillis());
+        return new NodeTimers(
+                tickMillis,
+                usual.farewellMillis(),
+                usual.peerStartupWaitMillis(),
+                usual.warmUpMillis(),
+                usual.applicationStopMillis());
     }
 
     public SimTime time() {

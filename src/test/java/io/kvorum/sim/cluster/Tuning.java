@@ -132,7 +132,12 @@ public record Tuning(
     NodeTimers timers() {
         NodeTimers usual = NodeTimers.DEFAULT;
         return equals(NONE)
-                ? new NodeTimers(usual.tickMillis(), usual.farewellMillis(), 0, usual.warmUpMillis())
+                ? new NodeTimers(
+                        usual.tickMillis(),
+                        usual.farewellMillis(),
+                        0,
+                        usual.warmUpMillis(),
+                        usual.applicationStopMillis())
                 : usual;
     }
 

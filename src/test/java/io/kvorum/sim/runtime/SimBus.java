@@ -28,10 +28,7 @@ public final class SimBus implements Bus {
     @Override
     public Registration serve(String address, Function<BusMessage<?>, Future<?>> handler) {
         handlers.put(address, handler);
-        return () -> {
-            handlers.remove(address);
-            return Future.succeededFuture();
-        };
+        return () -> handlers.remove(address);
     }
 
     /** Sets who sees each question. */
