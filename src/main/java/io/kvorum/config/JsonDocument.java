@@ -42,6 +42,9 @@ final class JsonDocument {
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$.-]{1,64}");
     private static final Pattern PARSER_PLACE = Pattern.compile("\\[Source: [^;\\]]*; ([^\\]]*)\\]");
 
+    /** Advice for programmers, which the author of a file cannot follow. */
+    private static final Pattern PARSER_ADVICE = Pattern.compile(": enable `JsonReadFeature.*");
+
     private final String name;
     private final List<ConfigError> errors;
     private final Map<String, JsonLocation> places = new HashMap<>();
@@ -86,6 +89,7 @@ final class JsonDocument {
             return NOT_UTF8;
         }
         String message = PARSER_PLACE.matcher(fault.getOriginalMessage()).replaceAll("$1");
+        message = PARSER_ADVICE.matcher(message).replaceFirst("");
         int number = fault.getLocation() == null ? 0 : fault.getLocation().getLineNr();
         // A byte order mark at the start is no mistake.
         String all = new String(text, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");

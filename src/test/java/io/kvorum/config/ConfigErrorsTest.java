@@ -61,7 +61,10 @@ class ConfigErrorsTest {
         ConfigError error = only(inFile(json.strip().replace('~', '\n')));
         assertThat(error.path()).isEmpty();
         assertThat(error.source()).startsWith("test.json:" + line + ":");
-        assertThat(error.found()).startsWith("invalid JSON (").contains(reason).doesNotContain("Source");
+        assertThat(error.found())
+                .startsWith("invalid JSON (")
+                .contains(reason)
+                .doesNotContain("Source", "JsonReadFeature");
         assertThat(error.expected()).isEqualTo("valid JSON");
     }
 
