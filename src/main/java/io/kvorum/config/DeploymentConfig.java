@@ -39,7 +39,11 @@ public final class DeploymentConfig {
         this.properties = properties;
     }
 
-    /** @throws ConfigException with all errors */
+    /**
+     * Reads the configuration of a verticle in this process.
+     *
+     * @throws ConfigException with all errors
+     */
     public static KvorumConfig read(JsonObject config) {
         return read(config, System.getenv().keySet(), System.getProperties().stringPropertyNames());
     }

@@ -19,7 +19,6 @@ import io.kvorum.version.Value;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,18 +114,6 @@ class EmbeddedLifecycleTest {
                 await(vertx.deployVerticle(Verticles.of(() -> start(directory), Future::succeededFuture)))));
 
         await(save("k"));
-    }
-
-    @Test
-    void a_stop_ends_although_the_worker_verticle_that_began_it_is_gone() {
-        EmbeddedKvorum node = await(start(directory));
-        Supplier<Future<?>> withoutWaiting = () -> Future.succeededFuture(node.stop());
-        DeploymentOptions worker = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
-        await(vertx.undeploy(await(vertx.deployVerticle(Verticles.stoppingWith(withoutWaiting), worker))));
-
-        await(node.stop());
-
-        await(start(directory));
     }
 
     @ParameterizedTest

@@ -434,11 +434,11 @@ class ConfigFuzzTest {
 
         /** Adds up the numbers in a text that the loader accepted, each times its unit. A duration is divided by the setting's. */
         private static long amount(String said, long millisPerUnit) {
-            Matcher part = Pattern.compile("(-?[0-9.]+)[\\h\\p{javaWhitespace}]*([a-z]*)")
+            Matcher part = Pattern.compile("(-?[0-9.]+(?:e[-+]?[0-9]+)?)[\\h\\p{javaWhitespace}]*([a-z]*)")
                     .matcher(said.toLowerCase(Locale.ROOT));
             BigDecimal sum = BigDecimal.ZERO;
             while (part.find()) {
-                String unit = part.group(2);
+                String unit = part.group(2).replaceFirst("^([smhdw])(ec|in|our|r|ay|eek|t).*", "$1");
                 BigDecimal factor = BigDecimal.ONE;
                 if (unit.matches("[kmgt](i|ib|b)")) {
                     factor = BigDecimal.valueOf(unit.contains("i") ? 1024 : 1000)
