@@ -23,6 +23,9 @@ final class JavaSerialization {
     /** An element takes at least a byte, but a hash table asks for more slots than it has elements. */
     private static final int MAX_ARRAY_ELEMENTS_PER_BYTE = 8;
 
+    /** The time to hash nested sets doubles with each level. */
+    private static final int MAX_DEPTH = 24;
+
     private final boolean isOn;
     private final ObjectInputFilter allowed;
 
@@ -91,6 +94,9 @@ final class JavaSerialization {
             elementsLeft -= Math.max(0, next.arrayLength());
             if (elementsLeft < 0) {
                 refusal = "A serialized map entry declares more array elements than it can hold";
+            } else if (next.depth() > MAX_DEPTH) {
+                refusal = "A serialized map entry may nest at most " + MAX_DEPTH
+                        + " objects. Store flatter data, or JSON";
             } else if (refusal == null && allowed.checkInput(next) == Status.REJECTED) {
                 refusal =
                         "A map entry needs Java serialization of a class that is not allowed. If it is plain data, add "

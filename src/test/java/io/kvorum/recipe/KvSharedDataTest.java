@@ -208,6 +208,15 @@ public class KvSharedDataTest {
     }
 
     @Test
+    void deeply_nested_objects_are_refused() {
+        Object nested =
+                Stream.<Object>iterate("core", List::of).skip(30).findFirst().orElseThrow();
+
+        assertThatThrownBy(() -> new JavaSerialization(List.of("com.shop.*")).serialize(nested))
+                .hasMessageContaining("at most 24");
+    }
+
+    @Test
     void objects_are_keys_too() {
         AsyncMap<Object, Object> map =
                 await(shared.allowedClasses(List.of(Coupon.class.getName())).getAsyncMap("objects"));

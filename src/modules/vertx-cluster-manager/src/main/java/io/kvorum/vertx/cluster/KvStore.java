@@ -39,7 +39,16 @@ final class KvStore implements Store {
 
     @Override
     public Future<Read> get(String key) {
-        return client.get(root + key, GetOptions.DEFAULT.r("quorum"))
+        return get(key, GetOptions.DEFAULT.r("quorum"));
+    }
+
+    @Override
+    public Future<Read> getLinearizable(String key) {
+        return get(key, GetOptions.DEFAULT.linearizable());
+    }
+
+    private Future<Read> get(String key, GetOptions options) {
+        return client.get(root + key, options)
                 .map(read -> read.found() ? new Read(read.json(), read.etag()) : new Read(null, null));
     }
 
@@ -61,13 +70,11 @@ final class KvStore implements Store {
 
     @Override
     public Future<Boolean> compareAndSet(String key, String etag, JsonObject value) {
-        Future<?> write = value == null
-                ? client.delete(root + key, DeleteOptions.DEFAULT.w("quorum").ifMatch(etag))
-                : client.put(
+        return client.put(
                         root + key,
                         Value.json(value.encode()),
-                        etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag));
-        return write.map(true)
+                        etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag))
+                .map(true)
                 .recover(failure -> failure instanceof ConditionFailedException
                         ? Future.succeededFuture(false)
                         : Future.failedFuture(failure));

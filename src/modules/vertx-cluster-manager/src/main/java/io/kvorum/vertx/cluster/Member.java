@@ -71,7 +71,10 @@ final class Member {
         if (membership.isStoreFailing() || withoutHandlers.contains(address)) {
             current.complete();
         } else {
-            membership.refresh().onComplete(read -> current.tryComplete());
+            membership
+                    .refresh()
+                    .compose(read -> membership.fetchSubscriptions())
+                    .onComplete(read -> current.tryComplete());
             scheduler.after(LOOKUP_MILLIS).onComplete(late -> current.tryComplete());
         }
         return current.future().map(now -> {

@@ -38,12 +38,8 @@ record MemberList(long version, List<String> members, List<String> changes) {
         return json.getJsonArray(name).stream().map(String.class::cast).toList();
     }
 
-    /** Null without members, so that a cluster that has shut down leaves no key behind. */
     JsonObject toJson() {
-        return members.isEmpty()
-                ? null
-                : JsonObject.of(
-                        "version", version, "members", new JsonArray(members), "changes", new JsonArray(changes));
+        return JsonObject.of("version", version, "members", new JsonArray(members), "changes", new JsonArray(changes));
     }
 
     MemberList with(String id) {

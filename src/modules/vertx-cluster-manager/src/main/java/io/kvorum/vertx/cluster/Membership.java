@@ -34,6 +34,7 @@ final class Membership {
     private final FailureDetector detector = new FailureDetector();
     private final Map<String, Peer> peers = new HashMap<>();
     private final Promise<Void> joined = Promise.promise();
+    private Supplier<Future<Void>> beforeFounding;
     private MemberList list = MemberList.EMPTY;
     private String etag;
     private Future<Void> round = Future.succeededFuture();
@@ -60,16 +61,17 @@ final class Membership {
         this.listener = listener;
     }
 
-    /** @param beforeFounding runs if no member is alive, before this one becomes the first */
-    Future<Void> join(Supplier<Future<Void>> beforeFounding) {
+    /** @param founding runs if no member is alive, before this one becomes the first */
+    Future<Void> join(Supplier<Future<Void>> founding) {
+        beforeFounding = founding;
         store.watch(MemberList.KEY, this::changed);
         // The members answer a newcomer's heartbeat with their own. It must know their earlier ones to see that.
-        refresh().onComplete(read -> tick(beforeFounding));
+        refresh().onComplete(read -> tick());
         scheduler
                 .after(MAX_JOIN_ROUNDS * heartbeatMillis)
                 .onSuccess(late -> joined.tryFail(
                         "Some of the cluster's keys cannot be read or written. Check `kvorum cluster status`"));
-        return joined.future();
+        return joined.future().compose(listed -> fetchSubscriptions());
     }
 
     Future<Void> leave() {
@@ -80,9 +82,14 @@ final class Membership {
                 .compose(left -> publisher.withdraw());
     }
 
-    /** Reads the list and the keys of all members. It fails only if the list cannot be read. */
+    /** Reads the list and all heartbeats. It fails only if the list cannot be read. */
     Future<Void> refresh() {
         return refreshes.run();
+    }
+
+    /** Succeeds when the segments that the known heartbeats name have been read, as far as they can be. */
+    Future<Void> fetchSubscriptions() {
+        return Future.join(peers.values().stream().map(Peer::fetch).toList()).mapEmpty();
     }
 
     List<String> members() {
@@ -106,21 +113,21 @@ final class Membership {
                         : Future.succeededFuture(info));
     }
 
-    private void tick(Supplier<Future<Void>> beforeFounding) {
+    private void tick() {
         if (isLeaving) {
             return;
         }
-        scheduler.after(heartbeatMillis).onSuccess(due -> tick(beforeFounding));
+        scheduler.after(heartbeatMillis).onSuccess(due -> tick());
         // A slow read must not delay the heartbeat.
         Future<Void> heartbeat = publisher.publish();
         if (round.isComplete()) {
             round = Future.all(heartbeat, refresh())
-                    .compose(read -> removeDead(beforeFounding))
+                    .compose(read -> removeDead())
                     .andThen(this::roundEnded);
         }
     }
 
-    private Future<Void> removeDead(Supplier<Future<Void>> beforeFounding) {
+    private Future<Void> removeDead() {
         peers.forEach((member, peer) -> {
             if (peer.isReadable()) {
                 detector.observe(member, peer.heartbeat().sequence());
@@ -156,6 +163,8 @@ final class Membership {
         if (result.succeeded()) {
             if (isStoreFailing()) {
                 LOG.info("The cluster manager can use Kvorum again");
+                // The store may have been restored from a backup meanwhile.
+                publisher.renew();
             }
             failedRounds = 0;
             return;
@@ -181,7 +190,8 @@ final class Membership {
         } else if (value != null && !key.equals(Heartbeat.PREFIX + id)) {
             Peer peer = peers.get(key.substring(Heartbeat.PREFIX.length()));
             if (peer != null) {
-                follow(peer, () -> peer.accept(Heartbeat.fromJson(value))).onComplete(read -> enter());
+                hasSeenLife |= peer.accept(Heartbeat.fromJson(value));
+                enter();
             } else if (list.members().contains(id)) {
                 // A newcomer is waiting for a sign of life.
                 publisher.publish();
@@ -189,17 +199,11 @@ final class Membership {
         }
     }
 
-    private Future<Void> follow(Peer peer, Supplier<Future<Void>> update) {
-        long before = peer.heartbeat().sequence();
-        return update.get()
-                .andThen(read -> hasSeenLife |= before > 0 && peer.heartbeat().sequence() > before);
-    }
-
     private Future<Void> read() {
-        return store.get(MemberList.KEY).compose(read -> {
+        return store.getLinearizable(MemberList.KEY).compose(read -> {
             accept(MemberList.fromJson(read.value()), read.etag());
             return Future.join(peers.values().stream()
-                            .map(peer -> follow(peer, peer::read))
+                            .map(peer -> peer.read().onSuccess(hasChanged -> hasSeenLife |= hasChanged))
                             .toList())
                     .<Void>mapEmpty()
                     .otherwiseEmpty()
@@ -248,16 +252,18 @@ final class Membership {
                     .publish()
                     .compose(written -> change(before -> before.with(id), 1))
                     .compose(added -> refresh())
-                    .onFailure(cause -> {
+                    .recover(cause -> {
                         if (store.isPermanent(cause)) {
                             joined.tryFail(cause);
                         }
+                        // The members' answers to this attempt's heartbeat would otherwise start the next at once.
+                        return scheduler.after(heartbeatMillis);
                     });
         }
     }
 
     private Future<Void> change(UnaryOperator<MemberList> change, int attempt) {
-        return store.get(MemberList.KEY)
+        return store.getLinearizable(MemberList.KEY)
                 .compose(read -> {
                     MemberList before = MemberList.fromJson(read.value());
                     MemberList after = change.apply(before);

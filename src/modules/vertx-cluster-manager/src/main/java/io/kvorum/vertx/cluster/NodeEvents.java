@@ -14,15 +14,13 @@ import org.slf4j.LoggerFactory;
 final class NodeEvents {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
 
-    private final ExecutorService executor = Executors.newSingleThreadExecutor(this::newThread);
-    private volatile Thread thread;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(NodeEvents::newThread);
     private volatile NodeListener listener;
     private volatile List<String> nodes = List.of();
 
-    private Thread newThread(Runnable work) {
+    private static Thread newThread(Runnable work) {
         Thread created = new Thread(work, "kvorum-cluster-manager");
         created.setDaemon(true);
-        thread = created;
         return created;
     }
 
@@ -32,10 +30,6 @@ final class NodeEvents {
 
     List<String> nodes() {
         return nodes;
-    }
-
-    boolean isInListener() {
-        return Thread.currentThread().equals(thread);
     }
 
     void report(MemberList.Change change) {

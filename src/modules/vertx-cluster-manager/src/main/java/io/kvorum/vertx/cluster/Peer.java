@@ -37,16 +37,24 @@ final class Peer {
         return isReadable;
     }
 
-    Future<Void> read() {
+    /** Yields the same as {@link #accept}. */
+    Future<Boolean> read() {
         return store.get(Heartbeat.PREFIX + id)
                 .andThen(read -> isReadable = read.succeeded())
-                .compose(read -> accept(Heartbeat.fromJson(read.value())));
+                .map(read -> accept(Heartbeat.fromJson(read.value())));
     }
 
-    Future<Void> accept(Heartbeat seen) {
-        if (seen.sequence() > heartbeat.sequence()) {
+    /** Starts to fetch the segments that have changed, and returns whether the heartbeat follows an earlier one. */
+    boolean accept(Heartbeat seen) {
+        Heartbeat before = heartbeat;
+        if (seen.sequence() > before.sequence()) {
             heartbeat = seen;
         }
+        fetch();
+        return before.sequence() > 0 && seen.sequence() > before.sequence();
+    }
+
+    Future<Void> fetch() {
         return fetches.run();
     }
 
@@ -62,13 +70,13 @@ final class Peer {
 
     private Future<Void> fetchChanged() {
         List<Long> revisions = heartbeat.revisions();
-        return fetch(IntStream.range(0, revisions.size())
+        return fetchAll(IntStream.range(0, revisions.size())
                 .filter(number -> segment(number).revision() < revisions.get(number))
                 .boxed()
                 .toList());
     }
 
-    private Future<Void> fetch(List<Integer> numbers) {
+    private Future<Void> fetchAll(List<Integer> numbers) {
         if (numbers.isEmpty() || hasLeft) {
             return Future.succeededFuture();
         }
@@ -76,7 +84,7 @@ final class Peer {
         // A segment that cannot be read is tried again at the next heartbeat, and must not hide those after it.
         return Future.join(
                         numbers.subList(0, now).stream().map(this::fetchSegment).toList())
-                .transform(fetched -> fetch(numbers.subList(now, numbers.size())));
+                .transform(fetched -> fetchAll(numbers.subList(now, numbers.size())));
     }
 
     private Future<?> fetchSegment(int number) {

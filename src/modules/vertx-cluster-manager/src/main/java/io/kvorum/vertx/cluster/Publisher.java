@@ -27,7 +27,12 @@ final class Publisher {
     private final Deque<OwnSegment> withRoom = new ArrayDeque<>();
     private final Map<Subscription, OwnSegment> places = new HashMap<>();
     private NodeInfo info;
-    private long sequence;
+    /** Always of the same length, because a full store takes only values that do not grow. */
+    private long sequence = 1_000_000_000_000L;
+
+    /** The revisions in the last heartbeat that the store has acknowledged. */
+    private List<Long> announced = List.of();
+
     private long renewedMillis;
     private boolean isWithdrawn;
 
@@ -48,7 +53,7 @@ final class Publisher {
                             + ". Use another address, or a local consumer"));
         }
         if (withRoom.isEmpty()) {
-            OwnSegment added = new OwnSegment(Segment.key(id, segments.size()));
+            OwnSegment added = new OwnSegment(segments.size());
             segments.add(added);
             withRoom.push(added);
         }
@@ -77,8 +82,13 @@ final class Publisher {
         long revision = ++segment.revision;
         segment.isDirty = true;
         return publish()
-                .compose(written ->
-                        segment.stored >= revision ? Future.succeededFuture() : Future.failedFuture(segment.failure));
+                .compose(written -> isAnnounced(segment, revision)
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(segment.failure));
+    }
+
+    private boolean isAnnounced(OwnSegment segment, long revision) {
+        return segment.number < announced.size() && announced.get(segment.number) >= revision;
     }
 
     Future<Void> publish(NodeInfo eventBus) {
@@ -119,14 +129,25 @@ final class Publisher {
                         .filter(segment -> segment.isDirty)
                         .map(OwnSegment::write)
                         .toList())
-                .transform(written -> {
-                    List<Long> revisions =
-                            segments.stream().map(segment -> segment.stored).toList();
-                    return store.put(Heartbeat.PREFIX + id, new Heartbeat(++sequence, info, revisions).toJson());
-                });
+                .transform(written -> announce());
+    }
+
+    /** If the store refuses the new revisions, as it does when it is full, the old ones still show that this member lives. */
+    private Future<Void> announce() {
+        List<Long> revisions = segments.stream().map(segment -> segment.stored).toList();
+        return heartbeat(revisions).recover(cause -> {
+            segments.forEach(segment -> segment.failure = cause);
+            return revisions.equals(announced) ? Future.failedFuture(cause) : heartbeat(announced);
+        });
+    }
+
+    private Future<Void> heartbeat(List<Long> revisions) {
+        return store.put(Heartbeat.PREFIX + id, new Heartbeat(++sequence, info, revisions).toJson())
+                .andThen(put -> announced = put.succeeded() ? revisions : announced);
     }
 
     private final class OwnSegment {
+        private final int number;
         private final String key;
         private final Set<Subscription> subscriptions = new HashSet<>();
         private long revision;
@@ -136,8 +157,9 @@ final class Publisher {
         private boolean isDirty;
         private Throwable failure;
 
-        OwnSegment(String key) {
-            this.key = key;
+        OwnSegment(int number) {
+            this.number = number;
+            this.key = Segment.key(id, number);
         }
 
         boolean isFull() {

@@ -39,9 +39,10 @@ final class Routing implements RegistrationListener {
     @Override
     public void registrationsUpdated(RegistrationUpdateEvent event) {
         context.runOnContext(now -> {
-            // An empty update makes Vert.x forget the address, and with it the messages that wait for its lookup. The
-            // answer to that lookup is newer anyway.
-            if (!event.registrations().isEmpty() || !lookups.containsKey(event.address())) {
+            // The answer to a pending lookup is newer. Vert.x would apply the update after it, or for an empty update
+            // forget
+            // the messages that wait for the answer.
+            if (!lookups.containsKey(event.address())) {
                 eventBus.registrationsUpdated(event);
             }
         });

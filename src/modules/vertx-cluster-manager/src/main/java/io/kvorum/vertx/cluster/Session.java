@@ -10,6 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.shareddata.AsyncMap;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,9 @@ import java.util.function.Supplier;
 final class Session implements Scheduler {
     private static final long RETRY_MILLIS = 500;
 
+    private final String id;
     private final KvConnection connection;
+    private final KvClient ownClient;
     private final Duration timeout;
     private final Context loop;
     private final NodeEvents events;
@@ -43,7 +46,13 @@ final class Session implements Scheduler {
         this.timeout = settings.client().timeout();
         this.loop = connection.vertx().getOrCreateContext();
         this.events = events;
-        this.store = new KvStore(connection.client(), settings.clusterName());
+        // Heartbeats must wait neither behind the application's calls, nor so long for one key that the member looks
+        // dead.
+        Duration heartbeatTimeout =
+                Collections.min(List.of(timeout, settings.memberTimeout().dividedBy(2)));
+        this.ownClient = KvClient.http(connection.vertx(), settings.client().timeout(heartbeatTimeout));
+        this.store = new KvStore(ownClient, settings.clusterName());
+        this.id = id;
         this.member = new Member(id, settings.memberTimeout().toMillis(), store, this, routing, events::report);
     }
 
@@ -73,31 +82,35 @@ final class Session implements Scheduler {
         try {
             connection.await(call(own -> own.membership().leave().timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)));
         } finally {
+            ownClient.close();
             connection.close();
         }
     }
 
     <K, V> Map<K, V> syncMap(String name) {
-        return new SyncMap<>(connection.await(data.<K, V>internalMap(name)), this::await, this::unreportedMembers);
+        return new SyncMap<>(connection.await(data.<K, V>internalMap(name)), id, this, events);
     }
 
-    /** Vert.x takes an entry whose member it has not heard of for that of a dead one, and would deploy its verticles a second time. */
-    private Future<List<String>> unreportedMembers() {
-        return call(own -> own.membership().refresh().map(read -> own.membership().members().stream()
-                .filter(id -> !events.nodes().contains(id))
-                .toList()));
+    /** The members according to the store, which the listener may not have heard of yet. */
+    Future<List<String>> currentMembers() {
+        return call(
+                own -> own.membership().refresh().map(read -> own.membership().members()));
     }
 
-    /** Vert.x never repeats a failover that has failed, so a call from the listener waits until the store is back. */
-    private <T> T await(Supplier<Future<T>> request) {
+    <T> T await(Future<T> call) {
+        return connection.await(call);
+    }
+
+    /** Repeats a call until the store is back, or the session is closed. */
+    <T> T awaitPatiently(Supplier<Future<T>> call) {
         while (true) {
             try {
-                return connection.await(request.get());
+                return await(call.get());
             } catch (KvClientException e) {
-                if (!events.isInListener() || Thread.currentThread().isInterrupted()) {
+                if (store.isPermanent(e) || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                connection.await(after(RETRY_MILLIS));
+                await(after(RETRY_MILLIS));
             }
         }
     }

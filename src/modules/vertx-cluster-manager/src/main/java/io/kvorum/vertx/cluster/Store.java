@@ -16,11 +16,14 @@ interface Store {
     /** Sees every write that was acknowledged before the call. */
     Future<Read> get(String key);
 
+    /** Also never returns an older value than an earlier read. */
+    Future<Read> getLinearizable(String key);
+
     Future<Void> put(String key, JsonObject value);
 
     Future<Void> delete(String key);
 
-    /** Yields whether the key still had the ETag. A null ETag expects no value, and a null value deletes. The value has no TTL. */
+    /** Yields whether the key still had the ETag. A null ETag expects no value. The new value has no TTL. */
     Future<Boolean> compareAndSet(String key, String etag, JsonObject value);
 
     /** Reports the values under a prefix and their changes, with null for a removal. Reports may be late or missing. */

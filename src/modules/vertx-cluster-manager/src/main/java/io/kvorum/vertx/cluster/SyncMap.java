@@ -1,38 +1,34 @@
 package io.kvorum.vertx.cluster;
 
-import io.vertx.core.Future;
 import io.vertx.core.shareddata.AsyncMap;
 import java.util.AbstractMap;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 
-/** A blocking view of a map. Vert.x keeps each member's HA deployments in one, under the member's id. */
+/**
+ * The blocking map in which Vert.x keeps each member's HA deployments, under the member's id. Vert.x never repeats a call that has failed,
+ * and would then lose verticles, so calls wait until the store is back.
+ */
 final class SyncMap<K, V> extends AbstractMap<K, V> {
-    /** The name of that map. */
+    /** The name that Vert.x gives it. */
     static final String HA = "__vertx.haInfo";
 
-    /** Makes a call and waits for it. */
-    interface Waiter {
-        <T> T await(Supplier<Future<T>> call);
-    }
-
     private final AsyncMap<K, V> map;
-    private final Waiter waiter;
-    private final Supplier<Future<List<String>>> hidden;
+    private final String ownId;
+    private final Session session;
+    private final NodeEvents events;
 
-    /** @param hidden yields keys to leave out of an iteration, and is asked after the entries have been read */
-    SyncMap(AsyncMap<K, V> map, Waiter waiter, Supplier<Future<List<String>>> hidden) {
+    SyncMap(AsyncMap<K, V> map, String ownId, Session session, NodeEvents events) {
         this.map = map;
-        this.waiter = waiter;
-        this.hidden = hidden;
+        this.ownId = ownId;
+        this.session = session;
+        this.events = events;
     }
 
     @Override
     public V get(Object key) {
-        return waiter.await(() -> map.get(asKey(key)));
+        return session.awaitPatiently(() -> map.get(asKey(key)));
     }
 
     @Override
@@ -43,24 +39,31 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
     @Override
     public V put(K key, V value) {
         V before = get(key);
-        waiter.await(() -> map.put(key, value));
+        session.awaitPatiently(() -> map.put(key, value));
         return before;
     }
 
     @Override
     public V remove(Object key) {
-        return waiter.await(() -> map.remove(asKey(key)));
-    }
-
-    @Override
-    public void clear() {
-        waiter.await(map::clear);
+        if (ownId.equals(key)) {
+            // Vert.x is closing, which must not wait for the store.
+            return session.await(map.remove(asKey(key)));
+        }
+        // A member that has returned during its failover still runs its verticles, and needs its entry for the next
+        // one.
+        return session.awaitPatiently(session::currentMembers).stream().anyMatch(key::equals)
+                ? get(key)
+                : session.awaitPatiently(() -> map.remove(asKey(key)));
     }
 
     @Override
     public Set<Entry<K, V>> entrySet() {
-        Map<K, V> entries = waiter.await(map::entries);
-        waiter.await(hidden).forEach(key -> entries.remove(asKey(key)));
+        Map<K, V> entries = session.awaitPatiently(map::entries);
+        // Vert.x takes the entry of a member that it has not heard of for that of a dead one, and would deploy its
+        // verticles a second time.
+        session.awaitPatiently(session::currentMembers).stream()
+                .filter(id -> !events.nodes().contains(id))
+                .forEach(id -> entries.remove(asKey(id)));
         return Collections.unmodifiableMap(entries).entrySet();
     }
 

@@ -240,14 +240,16 @@ public class ClusterManagerIT {
     }
 
     @Test
-    void messages_flow_while_the_store_is_down() {
-        settings.put("timeoutMs", 1_000);
-        Vertx consumer = join();
+    void messages_flow_while_the_store_is_down_and_changes_are_stored_afterwards() {
+        KvorumClusterManager manager = new KvorumClusterManager(settings);
+        Vertx consumer = join(manager, true);
         echo(consumer, "echo").await();
         Vertx sender = join();
         int port = node.port();
+        Future<String> deployed;
         node.close();
         try {
+            deployed = consumer.deployVerticle(Job.class.getName(), new DeploymentOptions().setHa(true));
             assertThat(sender.eventBus().request("echo", "hello").await().body())
                     .isEqualTo("hello");
             assertThatThrownBy(() -> echo(consumer, "late").await()).hasMessageContaining("127.0.0.1:" + port);
@@ -258,6 +260,9 @@ public class ClusterManagerIT {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .until(() -> sender.eventBus().request("late", "hello").await() != null);
+        String deployment = deployed.await();
+        assertThat(manager.<String, String>getSyncMap(SyncMap.HA).get(manager.getNodeId()))
+                .contains(deployment);
     }
 
     /** Does nothing but be deployed. */
@@ -277,7 +282,19 @@ public class ClusterManagerIT {
     }
 
     @Test
-    void a_member_whose_join_is_still_to_be_reported_does_not_look_dead() {
+    void a_member_that_is_listed_keeps_its_deployments_when_an_heir_removes_them() {
+        KvorumClusterManager heir = new KvorumClusterManager(settings);
+        KvorumClusterManager returned = new KvorumClusterManager(settings);
+        join(heir, true);
+        join(returned, true);
+
+        heir.getSyncMap(SyncMap.HA).remove(returned.getNodeId());
+
+        assertThat(heir.getSyncMap(SyncMap.HA).get(returned.getNodeId())).isNotNull();
+    }
+
+    @Test
+    void a_member_whose_join_is_still_to_be_reported_does_not_look_dead() throws Exception {
         KvorumClusterManager slow = new KvorumClusterManager(settings);
         join(slow, true);
         Vertx leaving = join();
@@ -298,6 +315,6 @@ public class ClusterManagerIT {
         join(new KvorumClusterManager(settings), true);
         hasJoined.complete(null);
 
-        assertThat(seen.join()).containsExactly(slow.getNodeId());
+        assertThat(seen.get()).containsExactly(slow.getNodeId());
     }
 }

@@ -28,7 +28,7 @@ class MembershipTest {
     }
 
     @Test
-    void members_that_leave_go_at_once_and_leave_no_key() {
+    void members_that_leave_go_at_once_with_their_keys() {
         for (SimMember member : cluster.join(3)) {
             cluster.await(member.member.membership().leave());
             world.pass(50);
@@ -36,7 +36,7 @@ class MembershipTest {
             cluster.assertConverged();
         }
 
-        assertThat(world.keys()).isEmpty();
+        assertThat(world.keys()).containsExactly(MemberList.KEY);
     }
 
     @ParameterizedTest
@@ -86,6 +86,52 @@ class MembershipTest {
         members.get(2).isDead = true;
 
         world.pass(10 * MEMBER_TIMEOUT);
+
+        cluster.assertConverged();
+    }
+
+    @Test
+    void a_full_store_removes_nobody() {
+        SimMember growing = cluster.join(3).get(0);
+        world.isFull = true;
+
+        Future<?> refused = Future.join(IntStream.range(0, 100)
+                .mapToObj(i -> growing.subscribe("new" + i))
+                .toList());
+        world.pass(3_600_000);
+        assertThat(refused.cause()).hasMessage("the store is full");
+        world.isFull = false;
+        world.pass(MEMBER_TIMEOUT);
+
+        cluster.assertNobodyLeft();
+        cluster.assertConverged();
+    }
+
+    @Test
+    void a_member_that_cannot_return_tries_once_per_heartbeat() {
+        cluster.join(3).get(0).pause(2 * MEMBER_TIMEOUT);
+        world.pass(2 * MEMBER_TIMEOUT - 1);
+        world.isFull = true;
+        long before = world.writes;
+
+        world.pass(MEMBER_TIMEOUT);
+
+        assertThat(world.writes - before).isLessThan(100);
+    }
+
+    @Test
+    void segments_that_cannot_be_read_do_not_keep_a_dead_member() {
+        List<SimMember> members = cluster.join(3);
+        members.get(1).isCutOff = true;
+        cluster.await(Future.all(IntStream.range(0, 10_000)
+                .mapToObj(i -> members.get(0).subscribe("user" + i))
+                .toList()));
+        world.unavailable = key -> key.startsWith("subscriptions/");
+        members.get(1).isCutOff = false;
+        members.get(0).isDead = true;
+        members.get(2).isDead = true;
+
+        world.pass(3 * MEMBER_TIMEOUT);
 
         cluster.assertConverged();
     }

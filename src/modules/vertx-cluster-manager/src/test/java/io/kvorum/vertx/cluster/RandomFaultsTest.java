@@ -25,7 +25,7 @@ class RandomFaultsTest {
 
     private static void run(SimCluster cluster) {
         SimWorld world = cluster.world;
-        // The first member never leaves, so the cluster has one history.
+        // The first member never leaves, so that somebody is left to judge.
         SimMember first = cluster.join(3).get(0);
         for (int step = 0; step < 60; step++) {
             List<SimMember> active = cluster.living().stream()
@@ -38,6 +38,7 @@ class RandomFaultsTest {
             world.pass(world.random.nextInt(world.random.nextBoolean() ? 10 : 6_000));
         }
         world.unavailable = key -> false;
+        world.isFull = false;
         cluster.all.forEach(one -> one.isCutOff = false);
         world.pass(9 * SimMember.MEMBER_TIMEOUT);
 
@@ -66,7 +67,10 @@ class RandomFaultsTest {
                 int share = random.nextInt(4);
                 world.unavailable = key -> Math.floorMod(key.hashCode(), 3) < share;
             }
-            case 7 -> world.unavailable = key -> false;
+            case 7 -> {
+                world.unavailable = key -> false;
+                world.isFull = random.nextInt(4) == 0;
+            }
             case 8 -> world.watchesWork = !world.watchesWork;
             case 9, 10 -> {
                 for (int i = random.nextInt(member.own.size() + 1); i > 0; i--) {

@@ -109,7 +109,14 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
         return world.random.nextInt(20) == 0;
     }
 
+    private <T> Future<T> refusal() {
+        return after(latency()).compose(answered -> Future.failedFuture("the store is full"));
+    }
+
     private Future<Void> write(String key, String json) {
+        if (world.refuses(key, json)) {
+            return refusal();
+        }
         return call(key, () -> {
             world.write(key, json, true);
             return null;
@@ -119,6 +126,11 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
     @Override
     public Future<Read> get(String key) {
         return call(key, () -> world.read(key));
+    }
+
+    @Override
+    public Future<Read> getLinearizable(String key) {
+        return get(key);
     }
 
     @Override
@@ -133,10 +145,13 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
 
     @Override
     public Future<Boolean> compareAndSet(String key, String etag, JsonObject value) {
+        if (world.refuses(key, value.encode())) {
+            return refusal();
+        }
         return call(key, () -> {
             boolean holds = Objects.equals(etag, world.read(key).etag());
             if (holds) {
-                world.write(key, value == null ? null : value.encode(), false);
+                world.write(key, value.encode(), false);
             }
             return holds;
         });

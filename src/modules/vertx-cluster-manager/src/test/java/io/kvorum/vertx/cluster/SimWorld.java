@@ -26,6 +26,9 @@ final class SimWorld {
     /** Whether watches report anything. */
     boolean watchesWork = true;
 
+    /** Whether values that grow are refused. */
+    boolean isFull;
+
     long reads;
     long writes;
     long writtenBytes;
@@ -80,6 +83,13 @@ final class SimWorld {
         return stored == null || stored.expires() <= now
                 ? new Store.Read(null, null)
                 : new Store.Read(new JsonObject(stored.json()), stored.etag());
+    }
+
+    boolean refuses(String key, String json) {
+        return isFull
+                && json != null
+                && (!keys.containsKey(key)
+                        || json.length() > keys.get(key).json().length());
     }
 
     /** Null deletes. */
