@@ -1,9 +1,11 @@
 package io.kvorum.vertx.cluster;
 
 import io.vertx.core.spi.cluster.NodeListener;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +53,9 @@ final class NodeEvents {
         }
         executor.execute(() -> {
             try {
-                task.run();
+                if (!executor.isShutdown()) {
+                    task.run();
+                }
             } catch (RuntimeException e) {
                 if (!executor.isShutdown()) {
                     LOG.error("A listener of the Vert.x cluster's members failed", e);
@@ -62,6 +66,18 @@ final class NodeEvents {
 
     /** Drops the events that are waiting: a member that has left must take over no verticles. */
     synchronized void close() {
+        executor.shutdown();
+    }
+
+    /** Lets a failover in progress finish, so that its verticles are not deployed twice, and interrupts it if it takes too long. */
+    void awaitClosed(Duration limit) {
+        try {
+            if (executor.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         executor.shutdownNow();
     }
 }

@@ -79,6 +79,7 @@ final class Session implements Scheduler {
     /** Blocks until the member has left, or has given up on the store. The others then remove it like a dead one. */
     void close() {
         data.close();
+        events.awaitClosed(timeout);
         try {
             connection.await(call(own -> own.membership().leave().timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)));
         } finally {
