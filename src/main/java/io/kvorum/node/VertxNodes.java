@@ -83,9 +83,9 @@ final class VertxNodes implements Shareable, Closeable {
                 .mapToLong(node -> node.timers().applicationStopMillis())
                 .max()
                 .orElseThrow();
-        Node.apart(vertx, () -> ApplicationShutdown.run(vertx, limitMillis))
-                .transform(ended -> Future.join(running.stream().map(Node::stop).toList()))
-                .<Void>mapEmpty()
+        Supplier<Future<?>> stopNodes =
+                () -> Future.join(running.stream().map(Node::stop).toList());
+        Node.apart(vertx, () -> ApplicationShutdown.run(vertx, limitMillis, stopNodes))
                 .onComplete(closed);
     }
 

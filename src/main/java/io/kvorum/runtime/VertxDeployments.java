@@ -4,10 +4,19 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
+import java.util.Comparator;
 import java.util.List;
 
 /** Operations on deployments that only the internal API of Vert.x offers, and that any release may change. */
 public final class VertxDeployments {
+    /**
+     * Sorts a verticle before its descendants. Vert.x does not reveal a verticle's parent, but its ids count up. With high
+     * availability they are random, and then only top-level verticles are sure to come before their descendants.
+     */
+    public static final Comparator<Deployed> PARENTS_FIRST = Comparator.comparing(Deployed::isChild)
+            .thenComparingInt(verticle -> verticle.id().length())
+            .thenComparing(Deployed::id);
+
     private VertxDeployments() {}
 
     /**

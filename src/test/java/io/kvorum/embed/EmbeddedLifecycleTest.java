@@ -198,18 +198,57 @@ class EmbeddedLifecycleTest {
                         "parent of a failing child", "child of a starting parent", "already stopping");
     }
 
+    /** Deploys verticles that each deploy the next, and note their depth when they stop. The last one deploys the leaves. */
+    private Future<?> deployNested(int depth, Supplier<Future<?>> leaves) {
+        return vertx.deployVerticle(Verticles.of(
+                () -> depth == 5 ? leaves.get() : deployNested(depth + 1, leaves),
+                () -> Future.succeededFuture(saved.add("depth " + depth))));
+    }
+
     @Test
-    void a_verticle_that_never_stops_keeps_neither_the_node_nor_vertx_from_closing() {
+    void parents_wait_for_a_slow_child_whose_sibling_failed_to_stop() {
+        await(start(directory));
+        await(deployNested(
+                1,
+                () -> Future.all(
+                        vertx.deployVerticle(Verticles.stoppingWith(() -> save("slow"))),
+                        vertx.deployVerticle(Verticles.stoppingWith(() -> Future.failedFuture("a bug"))))));
+
+        await(vertx.close());
+
+        assertThat(saved).containsExactly("slow", "depth 5", "depth 4", "depth 3", "depth 2", "depth 1");
+    }
+
+    private Node startWithShortLimit() {
         KvorumConfig config = Verticles.config("inside", directory);
-        Node node = await(Node.start(vertx, config, false, 1, new NodeTimers(100, 50, 400, 0, 100)));
-        await(vertx.deployVerticle(
-                Verticles.stoppingWith(() -> Promise.promise().future())));
+        return await(Node.start(vertx, config, false, 1, new NodeTimers(100, 50, 400, 0, 100)));
+    }
+
+    @Test
+    void the_node_stops_without_a_late_verticle_and_vertx_still_waits_for_it() {
+        Node node = startWithShortLimit();
+        // The timer fires only if the event loops still run.
+        Supplier<Future<?>> late =
+                () -> node.stopped().compose(stopped -> vertx.timer(200)).onSuccess(fired -> saved.add("late"));
+        await(vertx.deployVerticle(Verticles.stoppingWith(late)));
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.node")) {
             await(vertx.close());
 
             assertThat(log.all()).anyMatch(line -> line.matches("WARN .*Verticles.* did not stop within 100 ms.*"));
         }
+        assertThat(saved).containsExactly("late");
+    }
+
+    @Test
+    void a_verticle_whose_stop_closes_vertx_and_waits_for_that_causes_no_deadlock() {
+        Node node = startWithShortLimit();
+        Promise<Void> closed = Promise.promise();
+
+        vertx.undeploy(await(
+                vertx.deployVerticle(Verticles.stoppingWith(() -> vertx.close().onComplete(closed)))));
+
+        await(closed.future());
         assertThat(node.stopped().succeeded()).isTrue();
     }
 }
