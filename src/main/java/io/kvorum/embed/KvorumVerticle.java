@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A verticle that runs one node, with the settings in its {@link #config()}: those under {@code "kvorum"} if there are any,
- * and otherwise all of it. It also takes the dotted keys and {@code KVORUM_} variables that vertx-config delivers.
+ * and otherwise all of it. It also takes the dotted keys and {@code KVORUM_} variables that vertx-config delivers. An
+ * empty configuration fails the deployment; <code>{"kvorum": {}}</code> asks for the defaults.
  *
  * <pre>{@code
  * KvorumVerticle kvorum = new KvorumVerticle();
@@ -53,8 +54,11 @@ public final class KvorumVerticle extends VerticleBase {
                     + " deploy it once for each node.id");
         }
         if (config().isEmpty()) {
-            LOG.warn("KvorumVerticle has an empty configuration, so the node uses the default settings. The Vert.x"
-                    + " launcher ignores a -conf file that is missing or has a syntax error, such as a trailing comma");
+            // With the defaults, an intended cluster member would acknowledge writes alone, and without TLS.
+            throw new IllegalArgumentException("KvorumVerticle has an empty configuration. The Vert.x launcher ignores"
+                    + " a -conf file that is missing or has a syntax error, such as a trailing comma. Correct the file,"
+                    + " or pass the settings with DeploymentOptions.setConfig. To ask for the defaults, use"
+                    + " {\"kvorum\": {}}");
         }
         KvorumConfig config = DeploymentConfig.read(config());
         return (meters == null ? EmbeddedKvorum.start(vertx, config) : EmbeddedKvorum.start(vertx, config, meters))

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.client.KvClient;
 import io.kvorum.config.DeploymentConfig;
 import io.kvorum.testing.Configs;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.config.ConfigRetriever;
 import io.vertx.config.ConfigRetrieverOptions;
 import io.vertx.config.ConfigStoreOptions;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +118,73 @@ class KvorumVerticleTest {
         } finally {
             await(launched.get().close());
         }
+    }
+
+    /** Takes the default id, so that a node with the default settings is refused before it opens port 8080 or ./data. */
+    private void occupyDefaultId(Vertx in) {
+        await(EmbeddedKvorum.start(in, Verticles.config("node1", directory)));
+    }
+
+    @Test
+    void a_file_that_the_launcher_cannot_parse_fails_the_deployment() throws IOException {
+        Path conf = Files.writeString(directory.resolve("conf.json"), "{\"node\": {\"id\": \"node2\"},}");
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        VertxApplicationHooks hooks = new VertxApplicationHooks() {
+            @Override
+            public void afterVertxStarted(HookContext context) {
+                occupyDefaultId(context.vertx());
+            }
+
+            @Override
+            public void afterFailureToDeployVerticle(HookContext context, Throwable cause) {
+                failure.set(cause);
+                await(context.vertx().close());
+            }
+        };
+
+        int status =
+                new VertxApplication(new String[] {NAME, "-conf", conf.toString()}, hooks, false, false) {}.launch();
+
+        assertThat(status).isNotZero();
+        assertThat(failure.get()).hasMessageContainingAll("empty configuration", "trailing comma", "{\"kvorum\": {}}");
+    }
+
+    @Test
+    void only_an_empty_section_asks_for_the_defaults() {
+        occupyDefaultId(vertx);
+        DeploymentOptions defaults = new DeploymentOptions().setConfig(JsonObject.of("kvorum", JsonObject.of()));
+
+        assertThat(failure(vertx.deployVerticle(NAME), IllegalArgumentException.class))
+                .hasMessageContaining("empty configuration");
+        assertThat(failure(vertx.deployVerticle(NAME, defaults), IllegalStateException.class))
+                .hasMessageContaining("\"node1\" is already running");
+    }
+
+    @Test
+    @NeedsPosix
+    void it_stops_its_node_after_a_disk_failure() throws IOException {
+        DeploymentOptions smallSegments = options();
+        smallSegments
+                .getConfig()
+                .put("wal.segmentBytes", "64KiB")
+                .put("limits.batchBytes", "64KiB")
+                .put("limits.valueBytes", "8KiB");
+        KvorumVerticle kvorum = new KvorumVerticle();
+        await(vertx.deployVerticle(kvorum, smallSegments));
+        await(kvorum.client().put("before", "v"));
+
+        // Without its directory, the log cannot begin the next segment.
+        Path gone = Files.move(directory.resolve("inside"), directory.resolve("gone"));
+        for (int i = 0; i < 20 && kvorum.ready().succeeded(); i++) {
+            await(kvorum.client().put("k" + i, "v".repeat(8000)).otherwiseEmpty());
+        }
+
+        assertThat(kvorum.ready().cause()).hasMessageStartingWith("The node has failed");
+        Awaitility.await().until(() -> EmbeddedKvorum.find(vertx, "inside").isEmpty());
+        Files.move(gone, directory.resolve("inside"));
+        KvorumVerticle next = new KvorumVerticle();
+        await(vertx.deployVerticle(next, smallSegments));
+        assertThat(await(next.client().get("before")).found()).isTrue();
     }
 
     private ConfigStoreOptions file(String format, String text, JsonObject options) throws IOException {
