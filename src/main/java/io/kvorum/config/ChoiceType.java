@@ -72,7 +72,7 @@ final class ChoiceType<E extends Enum<E>> extends ConfigType<E> {
 
     @Override
     JsonObject schema() {
-        return new JsonObject()
-                .put("enum", new JsonArray(byName.keySet().stream().toList()));
+        JsonArray choices = JsonArray.of(byName.keySet().toArray());
+        return JsonObject.of("enum", byName.containsKey(OFF) ? choices.add(false) : choices);
     }
 }

@@ -3,7 +3,9 @@ package io.kvorum.config;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -19,6 +21,7 @@ public final class DeploymentConfig {
     private static final String SECTION = "kvorum";
     private static final String PREFIX = SECTION + ".";
     private static final Pattern VARIABLE = Pattern.compile("[A-Z_][A-Z0-9_]+");
+    private static final String NO_PROPERTY = "at least one that is not also a system property";
 
     /**
      * One value.
@@ -54,21 +57,55 @@ public final class DeploymentConfig {
     }
 
     private KvorumConfig load(JsonObject config) {
-        List<Entry> all = new ArrayList<>();
-        flatten("", config, all);
-        all.removeIf(this::isForeign);
-        // -Dkvorum.http.port overrides one setting, and must not hide those of a file that has no such section.
-        boolean hasSection = all.stream().anyMatch(entry -> isInSection(entry) && !properties.contains(entry.key()));
+        List<Entry> all = entries(config);
+        boolean hasSection = hasSection(config, all);
         List<Entry> settings = all.stream()
                 .filter(entry -> !hasSection || isInSection(entry) || entry.isVariable())
                 .filter(entry -> !(entry.key().equals(SECTION) && entry.value() instanceof JsonObject))
                 .map(entry -> new Entry(withoutPrefix(entry.key()), entry.value()))
                 .toList();
-        return ConfigLoader.fromEntries(
-                settings,
-                hasSection
-                        ? ""
-                        : "; if the key is the application's, put the node's settings under \"" + SECTION + "\"");
+        String hint = "; if the key is the application's, put the node's settings under \"" + SECTION + "\""
+                + (all.stream().anyMatch(DeploymentConfig::isInSection) ? ", with " + NO_PROPERTY : "");
+        return ConfigLoader.fromEntries(settings, hasSection ? "" : hint);
+    }
+
+    /** The values that are not foreign. */
+    private List<Entry> entries(JsonObject config) {
+        List<Entry> all = new ArrayList<>();
+        flatten("", config, all);
+        all.removeIf(this::isForeign);
+        return all;
+    }
+
+    /**
+     * System properties make no section: {@code -Dkvorum.http.port} overrides one setting, and must not hide those of a file
+     * that has none. They arrive as dotted keys, unless their store is hierarchical.
+     *
+     * @throws ConfigException if the object may have come from either a file or such a store, and that matters
+     */
+    private boolean hasSection(JsonObject config, List<Entry> all) {
+        if (all.stream().anyMatch(entry -> isInSection(entry) && !properties.contains(entry.key()))) {
+            return true;
+        }
+        boolean hasObject = config.getValue(SECTION) instanceof JsonObject section
+                && !entries(JsonObject.of(SECTION, section)).isEmpty();
+        // Every JVM has properties such as java.version.
+        boolean arePropertiesNested = config.getValue("java") instanceof JsonObject;
+        Optional<Entry> outside = all.stream()
+                .filter(entry -> !isInSection(entry) && !entry.isVariable())
+                .findFirst();
+        if (hasObject && arePropertiesNested && outside.isPresent()) {
+            throw unclearOwner(outside.get().key());
+        }
+        return hasObject;
+    }
+
+    private static ConfigException unclearOwner(String key) {
+        String found = ConfigType.show(key) + " may be the node's or the application's, because all settings under \""
+                + SECTION + "\" are also system properties";
+        String expected = "the node's settings under \"" + SECTION + "\", with " + NO_PROPERTY
+                + ", or a store of system properties that is not hierarchical";
+        return new ConfigException(List.of(new ConfigError("", ConfigLoader.VERTICLE, found, expected)));
     }
 
     /** An empty {@value #SECTION} section is kept, because it says that the other keys are not the node's. */
@@ -98,9 +135,7 @@ public final class DeploymentConfig {
         if (entry.isVariable() || key.equals(SECTION) || ConfigFields.find(path).isPresent()) {
             return false;
         }
-        if (path.equals(ConfigLoader.SCHEMA_KEY)
-                || variables.contains(key)
-                || VARIABLE.matcher(key).matches()) {
+        if (path.equals(ConfigLoader.SCHEMA_KEY) || isForeignVariable(entry)) {
             return true;
         }
         // -Dkvorum.http.prot is a typo, whereas -Dhttp.proxyHost and -Dkvorum.memory are meant for others.
@@ -109,5 +144,18 @@ public final class DeploymentConfig {
         boolean isParent =
                 entry.value() instanceof JsonObject && properties.stream().anyMatch(name -> name.startsWith(key + "."));
         return !isTypo && (properties.contains(key) || isParent);
+    }
+
+    /** Capitals suggest a variable, but a section "TLS" and a key "CONFLICTS" are misspelt settings. */
+    private boolean isForeignVariable(Entry entry) {
+        String key = entry.key();
+        String lowerCase = key.toLowerCase(Locale.ROOT);
+        if (entry.value() instanceof JsonObject) {
+            // vertx-config parses a variable that holds JSON.
+            return variables.contains(key) && !ConfigFields.isSection(lowerCase);
+        }
+        return variables.contains(key)
+                || (VARIABLE.matcher(key).matches()
+                        && ConfigFields.find(lowerCase).isEmpty());
     }
 }

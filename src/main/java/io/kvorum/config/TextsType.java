@@ -84,6 +84,6 @@ final class TextsType extends ConfigType<List<String>> {
         return new JsonObject()
                 .put("type", JsonArray.of("array", "string"))
                 .put("maxItems", MAX)
-                .put("items", item.schema());
+                .put("items", item.schema().put("type", "string"));
     }
 }

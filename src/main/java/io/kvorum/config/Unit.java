@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +29,10 @@ public enum Unit {
     private static final String NUMBER = "(?:[0-9]{1,30}(?:\\.[0-9]{1,30})?|\\.[0-9]{1,30})";
 
     private static final Pattern BARE = Pattern.compile("-?" + NUMBER);
-    private static final Pattern COMMA = Pattern.compile("[0-9]{1,30},[0-9]{1,30} ?[A-Za-z%/]{0,16}");
+    private static final Pattern COMMA = Pattern.compile("([0-9]{1,30}),([0-9]{1,30})( ?[A-Za-z%/]{0,16})");
     /** A thousand in much of Europe. */
-    private static final Pattern DOTTED_THOUSAND = Pattern.compile("[1-9][0-9]{0,2}\\.[0-9]{3}");
+    private static final Pattern DOTTED_THOUSAND =
+            Pattern.compile("([1-9][0-9]{0,2})\\.([0-9]{3})(\\s*[\\p{L}/]{0,16})");
 
     private static final String PREFIXES = "KMGT";
     private static final Pattern SIZE =
@@ -84,13 +86,9 @@ public enum Unit {
      */
     public OptionalLong parse(String typed) {
         String text = strip(typed);
-        if (COMMA.matcher(text).matches()) {
-            // A comma is a decimal point to some people, and separates thousands for others.
-            throw new AmbiguousException(text.replace(',', '.'), text.replace(",", ""));
-        }
-        if (DOTTED_THOUSAND.matcher(text).matches()) {
-            throw new AmbiguousException(plain(new BigDecimal(text)), text.replace(".", ""));
-        }
+        // Both a comma and a dot are a decimal point to some people, and separate thousands for others.
+        refuseSeparator(COMMA.matcher(text));
+        refuseSeparator(DOTTED_THOUSAND.matcher(text));
         Optional<BigDecimal> amount =
                 BARE.matcher(text).matches() ? Optional.of(new BigDecimal(text)) : parseWithUnit(text);
         try {
@@ -100,6 +98,20 @@ public enum Unit {
         } catch (ArithmeticException fractionOrOverflow) {
             return OptionalLong.empty();
         }
+    }
+
+    private static void refuseSeparator(Matcher parts) {
+        if (parts.matches()) {
+            BigDecimal fraction = new BigDecimal(parts.group(1) + "." + parts.group(2));
+            String unit = parts.group(3);
+            throw new AmbiguousException(written(fraction, unit), parts.group(1) + parts.group(2) + unit);
+        }
+    }
+
+    /** An amount as it should be typed. A fourth decimal keeps 1.125 from looking like a thousand. */
+    private static String written(BigDecimal number, String unit) {
+        String digits = plain(number);
+        return digits + (DOTTED_THOUSAND.matcher(digits + unit).matches() ? "0" : "") + unit;
     }
 
     /** Text that was copied from a page has no-break spaces, and a properties file keeps trailing ones. */
@@ -117,32 +129,31 @@ public enum Unit {
         };
     }
 
-    private static Optional<BigDecimal> bytes(String text) {
+    private Optional<BigDecimal> bytes(String text) {
         Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
             return Optional.empty();
         }
         BigDecimal number = new BigDecimal(size.group(1));
-        if (size.group(2) == null) {
-            return Optional.of(number);
-        }
-        String prefix = size.group(2).toUpperCase(Locale.ROOT);
-        int power = PREFIXES.indexOf(prefix) + 1;
-        BigDecimal decimal = times(number, 1000, power);
-        BigDecimal binary = times(number, 1024, power);
-        if (size.group(3) != null) {
-            return Optional.of(binary);
-        }
-        String asDecimal = plain(number) + prefix + "B (" + decimal + " bytes)";
-        if (size.group(4) == null) {
+        String typedPrefix = Objects.requireNonNullElse(size.group(2), "");
+        String prefix = typedPrefix.toUpperCase(Locale.ROOT);
+        boolean isBinary = size.group(3) != null;
+        int power = prefix.isEmpty() ? 0 : PREFIXES.indexOf(prefix) + 1;
+        BigDecimal bytes = power == 0 ? number : times(number, isBinary ? 1024 : 1000, power);
+        String symbol = prefix + (isBinary ? "iB" : "B");
+        String asBytes = written(number, symbol) + " (" + plain(bytes) + " bytes)";
+        if (power > 0 && !isBinary && size.group(4) == null) {
             // The JVM and Docker read 500m as binary, Kubernetes and Redis read 500M as decimal.
-            throw new AmbiguousException(asDecimal, plain(number) + prefix + "iB (" + binary + " bytes)");
+            throw new AmbiguousException(
+                    asBytes, written(number, prefix + "iB") + " (" + times(number, 1024, power) + " bytes)");
         }
-        if (text.endsWith(prefix + "b")) {
-            String bits = plain(number.divide(BigDecimal.valueOf(Byte.SIZE)));
-            throw new AmbiguousException(asDecimal, bits + prefix + "B (if you mean bits)");
+        // A size in lower case, such as 500mb, means bytes everywhere. Rates are as often given in bits.
+        boolean isCapitalized = power > 0 && typedPrefix.equals(prefix);
+        if ("b".equals(size.group(4)) && (isCapitalized || this == BYTES_PER_SECOND)) {
+            BigDecimal eighth = number.divide(BigDecimal.valueOf(Byte.SIZE));
+            throw new AmbiguousException(asBytes, written(eighth, symbol) + " (if you mean bits)");
         }
-        return Optional.of(decimal);
+        return Optional.of(bytes);
     }
 
     private static BigDecimal times(BigDecimal number, int base, int power) {

@@ -22,7 +22,9 @@ class PublicSettingsTest {
     /** Each choice, or the ends of a range, as {@code <path>=<value>}. */
     private static Stream<String> outermostValues(ConfigField<?> field) {
         JsonObject schema = field.schema();
-        Stream<?> choices = schema.getJsonArray("enum", new JsonArray()).stream();
+        // The values are replayed as text, and only JSON has the boolean that stands for "off".
+        Stream<?> choices =
+                schema.getJsonArray("enum", new JsonArray()).stream().filter(String.class::isInstance);
         Stream<?> ends = Stream.of("minimum", "maximum").map(schema::getValue).filter(end -> end != null);
         return Stream.concat(choices, ends).map(value -> field.path() + "=" + value);
     }

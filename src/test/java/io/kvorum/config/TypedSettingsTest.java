@@ -79,6 +79,11 @@ class TypedSettingsTest {
             limits.watchBytes        | 9000 bytes   | 9000
             limits.watchBytes        | 64\u00a0kB   | 64000
             tasks.maxBytesPerSecond  | 50MB/s       | 50000000
+            tasks.maxBytesPerSecond  | 64Mi/s       | 67108864
+            limits.watchBytes        | 512mib       | 536870912
+            limits.watchBytes        | 1.1250MB     | 1125000
+            quorum.timeoutMs         | 0.125s       | 125
+            quorum.timeoutMs         | PT1.125S     | 1125
             quorum.timeoutMs         | 200ms        | 200
             quorum.timeoutMs         | 1.5s         | 1500
             quorum.timeoutMs         | PT2S         | 2000
@@ -120,7 +125,20 @@ class TypedSettingsTest {
             limits.watchBytes=5M             | 5MB (5000000 bytes)     | 5MiB (5242880 bytes)
             limits.watchBytes=1,5GiB         | 1.5GiB                  | 15GiB
             tasks.maxBytesPerSecond=100Mb/s  | 100MB (100000000 bytes) | 12.5MB (if you mean bits)
-            quorum.timeoutMs=1,500           | 1.500                   | 1500
+            quorum.timeoutMs=1,500           | 1.5                     | 1500
+            quorum.timeoutMs=10,000ms        | 10ms                    | 10000ms
+            quorum.timeoutMs=10.000ms        | 10ms                    | 10000ms
+            quorum.timeoutMs=1.500 seconds   | 1.5 seconds             | 1500 seconds
+            limits.watchBytes=1.000MB        | 1MB                     | 1000MB
+            limits.watchBytes=1.125GiB       | 1.1250GiB               | 1125GiB
+            storage.quotas=a=1.000MB         | 1MB                     | 1000MB
+            storage.quotas=a=12,125%         | 12.125%                 | 12125%
+            tasks.maxBytesPerSecond=1.000MB/s | 1MB/s                  | 1000MB/s
+            tasks.maxBytesPerSecond=100mb/s  | 100MB (100000000 bytes) | 12.5MB (if you mean bits)
+            tasks.maxBytesPerSecond=9mb      | 9MB (9000000 bytes)     | 1.1250MB (if you mean bits)
+            tasks.maxBytesPerSecond=100Mib/s | 100MiB (104857600 bytes) | 12.5MiB (if you mean bits)
+            tasks.maxBytesPerSecond=800000b/s | 800000B (800000 bytes) | 100000B (if you mean bits)
+            limits.watchBytes=512Mib         | 512MiB (536870912 bytes) | 64MiB (if you mean bits)
             limits.connections=10.000        | 10                      | 10000
             snapshot.intervalSeconds=1500ms  | 1s                      | 2s
             quorum.timeoutMs=2500us          | 2ms                     | 3ms
