@@ -162,7 +162,7 @@ public final class KvBusRoutes {
     }
 
     private static void refuse(Message<Object> message, boolean write, KvorumException failure) {
-        if ("true".equals(message.headers().get(FAIL))) {
+        if (Boolean.parseBoolean(message.headers().get(FAIL))) {
             message.fail(failure.code().status(), failure.code().code() + ": " + failure.getMessage());
             return;
         }

@@ -2,7 +2,6 @@ package io.kvorum.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,22 +34,6 @@ public final class JsonBytes {
      */
     public static byte[] line(Members members) {
         return bytes(members, true);
-    }
-
-    /**
-     * Replaces all line ends but the last byte by spaces. Any such line end is white space in a client's document.
-     *
-     * @param line ends in a newline; modified in place
-     */
-    public static byte[] inOneLine(byte[] line) {
-        for (byte end : new byte[] {'\n', '\r'}) {
-            int at = ByteScan.indexOf(line, 0, line.length - 1, end);
-            while (at < line.length - 1) {
-                line[at] = ' ';
-                at = ByteScan.indexOf(line, at + 1, line.length - 1, end);
-            }
-        }
-        return line;
     }
 
     private static byte[] bytes(Members members, boolean line) {

@@ -2,6 +2,7 @@ package io.kvorum.request;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.json.JsonLines;
 import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Value;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class ListJson {
     /** One key, or {@code {"prefix"}}, as a line of its own. */
     public static byte[] line(ListEntry entry) {
         if (entry.isPrefix()) {
-            return JsonBytes.line(json -> json.writeStringField("prefix", entry.key()));
+            return JsonLines.inOneLine(JsonBytes.line(json -> json.writeStringField("prefix", entry.key())));
         }
         return line(entry, null);
     }
@@ -86,7 +87,7 @@ public final class ListJson {
         if (etag != null) {
             json.putMember("etag", etag);
         }
-        return JsonBytes.inOneLine(AnswerJson.endLine(json));
+        return JsonLines.inOneLine(AnswerJson.endLine(json));
     }
 
     /** How many keys there are. */

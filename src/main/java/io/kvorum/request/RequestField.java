@@ -146,23 +146,18 @@ public final class RequestField<T> {
             case NUMBER -> {
                 long number = WholeNumber.parse(text);
                 if (number < 0) {
-                    throw wrongKind(place, "a whole number", text);
+                    throw new KvorumException(
+                            FailureCode.INVALID_REQUEST,
+                            "The " + where(place) + " must be a whole number, got \"" + text + "\"");
                 }
                 yield number;
             }
-            case FLAG -> {
-                if (!text.equals("true") && !text.equals("false")) {
-                    throw wrongKind(place, "true or false", text);
-                }
-                yield text.equals("true");
-            }
+            case FLAG -> RequestRules.flag(() -> where(place), text);
         };
     }
 
-    private KvorumException wrongKind(Place place, String expected, String found) {
-        String where = place == Place.QUERY ? "query parameter \"" + name + "\"" : "header " + header();
-        return new KvorumException(
-                FailureCode.INVALID_REQUEST, "The " + where + " must be " + expected + ", got \"" + found + "\"");
+    private String where(Place place) {
+        return place == Place.QUERY ? "query parameter \"" + name + "\"" : "header " + header();
     }
 
     T read(String key, Object said) {

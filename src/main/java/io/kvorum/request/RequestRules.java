@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * What a client's request must obey, whether it came over HTTP or the event bus. Every refusal is a
@@ -140,6 +141,20 @@ public final class RequestRules {
                     Map.of("limit", valueBytes));
         }
         return value;
+    }
+
+    /**
+     * Reads a flag that came as text, in any case: Python writes {@code True}.
+     *
+     * @param where names the parameter or header for an error
+     */
+    public static boolean flag(Supplier<String> where, String text) {
+        boolean isTrue = text.equalsIgnoreCase("true");
+        if (!isTrue && !text.equalsIgnoreCase("false")) {
+            throw invalid(
+                    "The " + where.get() + " must be true or false, got \"" + text + "\". Omit it to use the default");
+        }
+        return isTrue;
     }
 
     /** Whether the text is {@code type/subtype}, parameters allowed, and safe to be sent back as a header. */

@@ -2,6 +2,7 @@ package io.kvorum.request;
 
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.json.JsonLines;
 
 /**
  * Events as JSON, the same over HTTP and the event bus:
@@ -42,10 +43,10 @@ public record WatchJson(String name, byte[] data) {
     }
 
     private static byte[] member(String name, String text) {
-        return JsonBytes.line(json -> json.writeStringField(name, text));
+        return JsonLines.inOneLine(JsonBytes.line(json -> json.writeStringField(name, text)));
     }
 
     private static WatchJson problem(String name, KvorumException cause) {
-        return new WatchJson(name, ProblemJson.encode(cause, null, false));
+        return new WatchJson(name, JsonLines.inOneLine(ProblemJson.encode(cause, null, false)));
     }
 }

@@ -86,7 +86,16 @@ class RequestParsersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1", "yes", "TRUE"})
+    @CsvSource({"true, true", "True, true", "TRUE, true", "false, false", "False, false"})
+    void a_flag_may_be_in_any_case(String text, boolean expected) {
+        assertThat(QueryParameters.parse("returnBody=" + text, NAMES).said(RequestFields.RETURN_BODY))
+                .isEqualTo(expected);
+        assertThat(QueryParameters.hasFlag("w=1&watch=" + text, RequestFields.WATCH))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "1", "yes", "None"})
     void a_flag_is_true_or_false(String text) {
         QueryParameters query = QueryParameters.parse("returnBody=" + text, NAMES);
         assertThatThrownBy(() -> query.said(RequestFields.RETURN_BODY)).hasMessageContaining("must be true or false");

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.json.JsonLines;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.RandomRecords;
@@ -17,6 +18,7 @@ import io.kvorum.version.Versioned;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Answers are written by hand. Jackson reads each, finds the values in it, and writes the same bytes again. */
@@ -42,14 +44,18 @@ class AnswerSpellingTest {
             assertSpelt(
                     AnswerJson.written(write, context, false), state.siblings().size() > 1 ? values : List.of());
             assertSpelt(AnswerJson.taken(write, context), values);
-            assertSpelt(ListJson.line(entry, "node1@1:7"), values);
+            assertSpelt(ListJson.line(entry, "node1@1:7"), values, JsonLines::inOneLine);
             assertSpelt(ListJson.page(new ListAnswer(entries, key, true), true), values);
         });
     }
 
     private static void assertSpelt(byte[] answer, List<Value> values) {
+        assertSpelt(answer, values, UnaryOperator.identity());
+    }
+
+    private static void assertSpelt(byte[] answer, List<Value> values, UnaryOperator<byte[]> respelling) {
         List<byte[]> found = new ArrayList<>();
-        byte[] generated = JsonBytes.line(json -> copyMembers(answer, json, found));
+        byte[] generated = respelling.apply(JsonBytes.line(json -> copyMembers(answer, json, found)));
         assertThat(new String(answer, UTF_8)).isEqualTo(new String(generated, UTF_8));
         assertThat(found)
                 .containsExactlyElementsOf(values.stream().map(Value::bytes).toList());

@@ -5,7 +5,7 @@ import io.kvorum.gateway.Batch;
 import io.kvorum.gateway.BatchItem;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.MediaType;
-import io.kvorum.json.JsonBytes;
+import io.kvorum.json.JsonLines;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -75,8 +75,8 @@ final class BatchAnswer implements Batch.Transport {
      * @param type the response's media type: JSON puts the results in an array, and NDJSON puts each on its own line
      */
     BatchAnswer(Function<Batch.Transport, Batch> batch, String type) {
-        this.type = type;
         this.array = type.equals(MediaType.JSON_NAME);
+        this.type = array ? type : MediaType.NDJSON_IN_UTF8;
         this.batch = batch.apply(this);
     }
 
@@ -152,7 +152,7 @@ final class BatchAnswer implements Batch.Transport {
             ready.write(begun ? NEXT : OPEN);
             ready.write(line, 0, line.length - 1);
         } else {
-            ready.write(JsonBytes.inOneLine(line));
+            ready.write(JsonLines.inOneLine(line));
         }
         begun = true;
         tell(false);

@@ -103,18 +103,10 @@ public final class ClusterRoutes {
     public Future<Answer> leave(Exchange exchange) {
         check(exchange);
         gate.requireNoStranger(exchange);
-        boolean force = !isGraceful(exchange);
+        boolean force = !exchange.headerFlag(GRACEFUL);
         return JsonBodies.read(exchange, LEAVE)
                 .map(fields -> id(fields.text("id")))
                 .compose(id -> change(exchange, "leave", id, new Leave(id, force)));
-    }
-
-    private static boolean isGraceful(Exchange exchange) {
-        String value = exchange.header(GRACEFUL);
-        if (value != null && !value.equals("true") && !value.equals("false")) {
-            throw new KvorumException(FailureCode.INVALID_REQUEST, "The header " + GRACEFUL + " must be true or false");
-        }
-        return "true".equals(value);
     }
 
     public Future<Answer> confirm(Exchange exchange) {

@@ -31,7 +31,7 @@ public record Answer(int status, CharSequence contentType, List<byte[]> parts, S
         return new Answer(status, contentType, List.of(body));
     }
 
-    /** A 200 response with an NDJSON body. */
+    /** A 200 response with an NDJSON body, for another node. */
     public static Answer lines(List<byte[]> parts) {
         return new Answer(200, MediaType.NDJSON_NAME, parts);
     }

@@ -19,6 +19,11 @@ public record MediaType(String name, String charset) {
     public static final String BYTES_NAME = "application/octet-stream";
     public static final String FORM_NAME = "application/x-www-form-urlencoded";
 
+    /** Without this parameter, libraries take a text for Latin-1 or guess its encoding. Only JSON needs none. */
+    public static final String IN_UTF8 = "; charset=utf-8";
+
+    public static final String NDJSON_IN_UTF8 = NDJSON_NAME + IN_UTF8;
+
     private static final String FORM_WITH_PARTS_NAME = "multipart/form-data";
 
     private static final String TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";

@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.gateway.auth.TokenFault;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.json.JsonLines;
 import io.kvorum.request.ProblemJson;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ public final class Problems {
 
     /** Builds the error line that ends a streamed body after a failure. */
     public static byte[] line(Exchange exchange, KvorumException problem) {
-        byte[] document = ProblemJson.encode(problem, exchange.requestId(), exchange.mayWrite());
+        byte[] document = JsonLines.inOneLine(ProblemJson.encode(problem, exchange.requestId(), exchange.mayWrite()));
         return JsonBytes.line(json -> {
             json.writeFieldName("error");
             json.writeRawValue(new String(document, StandardCharsets.UTF_8).strip());

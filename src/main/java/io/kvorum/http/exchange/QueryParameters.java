@@ -72,7 +72,7 @@ public final class QueryParameters {
     private static boolean sets(String parameter, String flag) {
         try {
             String said = PercentEncoding.decode(parameter);
-            return said.equals(flag) || said.equals(flag + "=true");
+            return said.equals(flag) || (said.startsWith(flag) && said.equalsIgnoreCase(flag + "=true"));
         } catch (IllegalArgumentException malformed) {
             // The error is reported later, when the whole query is parsed.
             return false;

@@ -82,6 +82,9 @@ public final class KeyRoutes {
     }
 
     private Target target(Operation operation, Exchange exchange) {
+        if (operation.isWrite()) {
+            IdempotencyKey.warnIfSent(exchange);
+        }
         String key = RequestKeys.decode(exchange.rawKey(), rules);
         Gateway.authorize(exchange.caller(), operation, key);
         RequestOptions options = KeyOptions.of(operation).inQuery(exchange, key);

@@ -56,7 +56,7 @@ public final class ListRoutes {
         return isStream && !options.has(RequestFields.COUNT)
                 ? new Lines(walk, options.get(RequestFields.LIMIT)).answer()
                 : walk.answer(exchange::keepOpen)
-                        .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_NAME : MediaType.JSON_NAME, body));
+                        .map(body -> Answer.of(200, isStream ? MediaType.NDJSON_IN_UTF8 : MediaType.JSON_NAME, body));
     }
 
     /** Responds with one page of keys, and with those of their values that the caller does not have yet. */
@@ -68,7 +68,7 @@ public final class ListRoutes {
         exchange.requireBody();
         return exchange.body(BackupPageJson.MAX_REQUEST_BYTES)
                 .compose(body -> walk.backupPage(BackupPageJson.request(body)))
-                .map(lines -> Answer.lines(List.of(lines)));
+                .map(lines -> Answer.of(200, MediaType.NDJSON_IN_UTF8, lines));
     }
 
     private ListWalk walk(Exchange exchange, RequestOptions options) {
@@ -95,7 +95,7 @@ public final class ListRoutes {
 
         /** Reads the first page before responding, so that a list that cannot start gets the status of its failure. */
         Future<Answer> answer() {
-            return next().map(first -> Answer.stream(MediaType.NDJSON_NAME, first, this::next));
+            return next().map(first -> Answer.stream(MediaType.NDJSON_IN_UTF8, first, this::next));
         }
 
         private Future<byte[]> next() {

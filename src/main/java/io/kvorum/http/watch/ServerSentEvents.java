@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Answer;
+import io.kvorum.http.exchange.MediaType;
 import io.kvorum.request.WatchEvent;
 import io.kvorum.request.WatchJson;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.List;
  */
 public final class ServerSentEvents {
     static final String TYPE = "text/event-stream";
+    static final String TYPE_IN_UTF8 = TYPE + MediaType.IN_UTF8;
 
     private ServerSentEvents() {}
 
@@ -38,6 +40,6 @@ public final class ServerSentEvents {
 
     /** Builds a complete stream whose only event is {@code stale}. */
     public static Answer stale(KvorumException cause) {
-        return new Answer(200, TYPE, List.of(opening(), encode(new WatchEvent.Stale(cause))));
+        return new Answer(200, TYPE_IN_UTF8, List.of(opening(), encode(new WatchEvent.Stale(cause))));
     }
 }

@@ -90,7 +90,7 @@ public final class WatchRoutes {
                 watch.close();
             }
             exchange.putHeader(BUFFERING, "no");
-            return Answer.stream(ServerSentEvents.TYPE, ServerSentEvents.opening(), stream::next);
+            return Answer.stream(ServerSentEvents.TYPE_IN_UTF8, ServerSentEvents.opening(), stream::next);
         });
     }
 }

@@ -17,6 +17,11 @@ public final class ByteScan {
     private static final long QUOTES = '"' * ONES;
     private static final long BACKSLASHES = '\\' * ONES;
     private static final long DELETES = 0x7f * ONES;
+    private static final long LINE_FEEDS = '\n' * ONES;
+    private static final long RETURNS = '\r' * ONES;
+
+    /** The first byte of U+2028 and U+2029. That of U+0085 lacks only the bit of a space. */
+    private static final long SEPARATOR_LEADS = 0xe2e2e2e2e2e2e2e2L;
 
     private ByteScan() {}
 
@@ -156,6 +161,26 @@ public final class ByteScan {
             at += Long.BYTES;
         }
         while (at < to && bytes[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+
+    /**
+     * The index of the first line feed, carriage return, or byte with which U+0085, U+2028 or U+2029 would begin in
+     * UTF-8. Returns {@code to} if there is none.
+     */
+    public static int possibleLineEnd(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at <= to - Long.BYTES) {
+            long eight = (long) EIGHT.get(bytes, at);
+            long found = zeros(eight ^ LINE_FEEDS) | zeros(eight ^ RETURNS) | zeros((eight | SPACES) ^ SEPARATOR_LEADS);
+            if (found != 0) {
+                return at + first(found);
+            }
+            at += Long.BYTES;
+        }
+        while (at < to && bytes[at] != '\n' && bytes[at] != '\r' && (bytes[at] | ' ') != (byte) SEPARATOR_LEADS) {
             at++;
         }
         return at;

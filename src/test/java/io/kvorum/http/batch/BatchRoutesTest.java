@@ -71,7 +71,7 @@ class BatchRoutesTest {
 
     private static List<JsonObject> lines(RawHttp.Answer answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        assertThat(answer.header("Content-Type")).isEqualTo(LINES);
+        assertThat(answer.header("Content-Type")).isEqualTo(LINES + "; charset=utf-8");
         return answer.text().lines().map(JsonObject::new).toList();
     }
 
@@ -83,6 +83,25 @@ class BatchRoutesTest {
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         assertThat(answer.json().getString("detail")).contains(detail);
         assertThat(api.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X-Kvorum-Buffer", "X-Kvorum-Background"})
+    void a_flag_in_a_header_is_true_or_false_in_any_case(String header) {
+        String items = "[{\"key\":\"a\",\"value\":\"1\"}]";
+        assertRefused(
+                api.sendBody("POST", "/kv", items, header, "None"),
+                400,
+                header + " must be true or false, got \"None\"");
+        assertThat(statuses(lines(api.sendBody("POST", "/kv", "{\"key\":\"a\",\"value\":\"1\"}", header, "False"))))
+                .containsExactly(200);
+    }
+
+    @Test
+    void an_idempotency_key_is_answered_with_a_warning_that_names_the_id() {
+        assertThat(api.sendBody("POST", "/kv", "[]", "Idempotency-Key", "7").header("X-Kvorum-Warning"))
+                .contains("\"id\" in each item");
+        assertThat(api.sendBody("POST", "/kv", "[]").header("X-Kvorum-Warning")).isNull();
     }
 
     @Test

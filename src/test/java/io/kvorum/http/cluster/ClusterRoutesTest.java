@@ -111,7 +111,7 @@ class ClusterRoutesTest {
         assertProblem(api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "yes"), 400, "invalid_request");
         assertThat(api.asked).isEmpty();
 
-        api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "true");
+        api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "True");
         assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", false));
         api.sendBody("POST", "/cluster/leave", body, "X-Kvorum-Graceful", "false");
         assertThat(api.lastAsked(Leave.class)).isEqualTo(new Leave("node4", true));

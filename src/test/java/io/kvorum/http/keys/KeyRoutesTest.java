@@ -68,6 +68,19 @@ class KeyRoutesTest {
         assertThat(answer.json().getString("requestId")).isEqualTo(answer.header("X-Request-Id"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"PUT, '{\"value\":1}', 200", "PUT, {, 400", "DELETE, '', 200", "PATCH, '', 400"})
+    void a_write_with_an_idempotency_key_is_told_about_ids_whatever_its_result(String method, String body, int status) {
+        RawHttp.Answer answer = api.sendBody(method, "/kv/k", body, "Idempotency-Key", "7");
+
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.header("X-Kvorum-Warning")).contains("Idempotency-Key is ignored", "id=");
+        assertThat(api.sendBody(method, "/kv/k", body).header("X-Kvorum-Warning"))
+                .isNull();
+        assertThat(api.send("GET", "/kv/k", "Idempotency-Key", "7").header("X-Kvorum-Warning"))
+                .isNull();
+    }
+
     @Test
     void a_read_answers_with_the_value_and_its_evidence() {
         Versioned hello = ApiFixture.text("wörld");

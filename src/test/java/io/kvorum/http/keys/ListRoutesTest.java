@@ -127,7 +127,7 @@ class ListRoutesTest {
         listWith(request -> Future.succeededFuture(page(request, 2_500)));
         try (RawHttp http = stream("")) {
             RawHttp.Answer head = http.readHead();
-            assertThat(head.header("Content-Type")).isEqualTo(LINES);
+            assertThat(head.header("Content-Type")).isEqualTo(LINES + "; charset=utf-8");
             StringBuilder lines = new StringBuilder();
             for (String chunk = chunk(http); chunk != null; chunk = chunk(http)) {
                 lines.append(chunk);

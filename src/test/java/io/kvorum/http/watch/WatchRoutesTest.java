@@ -95,7 +95,7 @@ class WatchRoutesTest {
         serve();
         try (EventSource stream = watch(WATCH + "&state&values=true")) {
             assertThat(stream.head().headers())
-                    .containsEntry("content-type", "text/event-stream")
+                    .containsEntry("content-type", "text/event-stream; charset=utf-8")
                     .containsEntry("x-accel-buffering", "no")
                     .containsEntry("cache-control", "no-store");
             assertThat(followers.requests()).containsExactly(new WatchRequest("app/", false, true, true, null));
@@ -202,7 +202,7 @@ class WatchRoutesTest {
     @Test
     void head_answers_the_headers_and_follows_nothing() {
         serve();
-        assertThat(api.send("HEAD", WATCH).header("Content-Type")).isEqualTo("text/event-stream");
+        assertThat(api.send("HEAD", WATCH).header("Content-Type")).isEqualTo("text/event-stream; charset=utf-8");
         until(() -> followers.open() == 0 && counted() == 0);
     }
 
