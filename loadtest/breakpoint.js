@@ -2,13 +2,12 @@
 // an exit status of 99 is the expected one.
 import { arrivals, options as make, rate, thresholds } from './lib/options.js';
 import { summary } from './lib/summary.js';
-import { text } from './lib/env.js';
 
 const stop = (threshold) => [{ threshold, abortOnFail: true, delayAbortEval: '10s' }];
 
 export const options = make(
   'breakpoint',
-  arrivals([{ target: 50 * rate, duration: text('DURATION', '20m') }], rate),
+  arrivals([{ target: 50 * rate, duration: '20m' }], rate),
   thresholds({
     http_req_failed: stop('rate<0.01'),
     kvorum_stale_reads: stop('count<1'),
@@ -21,5 +20,6 @@ export const options = make(
   }),
 );
 
-export { setup, default } from './lib/workload.js';
+export { setup, teardown } from './lib/lifecycle.js';
+export { default } from './lib/workload.js';
 export const handleSummary = summary('breakpoint');

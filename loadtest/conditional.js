@@ -1,7 +1,8 @@
 // Do conditions hold when users race? They create the same keys, count in the same key and take the same lock.
 import { check } from 'k6';
 import exec from 'k6/execution';
-import { number, text } from './lib/env.js';
+import { runMillis } from './lib/duration.js';
+import { number } from './lib/env.js';
 import { etagOf, getLinearizable, putIf, removeIf, valueOf } from './lib/kv.js';
 import { options as make } from './lib/options.js';
 import { summary } from './lib/summary.js';
@@ -11,7 +12,7 @@ const absent = { 'If-None-Match': '*' };
 
 export const options = make(
   'conditional',
-  { executor: 'constant-vus', vus: users, duration: text('DURATION', '6s') },
+  { executor: 'constant-vus', vus: users, duration: `${runMillis('6s')}ms` },
   {
     checks: ['rate==1'],
     http_req_failed: ['rate<0.01'],
@@ -23,7 +24,7 @@ export const options = make(
   },
 );
 
-export { setup } from './lib/workload.js';
+export { setup, teardown } from './lib/lifecycle.js';
 export const handleSummary = summary('conditional');
 
 // How often this user has counted: surely, and with the writes of unknown outcome.

@@ -1,14 +1,15 @@
 // Does it work at all? A handful of users for 20 seconds; the gate of every build.
 import { options as make, thresholds } from './lib/options.js';
 import { summary } from './lib/summary.js';
-import { number, text } from './lib/env.js';
+import { runMillis } from './lib/duration.js';
+import { number } from './lib/env.js';
 
 export const options = make(
   'smoke',
   {
     executor: 'constant-vus',
     vus: number('VUS', 4),
-    duration: text('DURATION', '20s'),
+    duration: `${runMillis('20s')}ms`,
   },
   thresholds({
     // Shared build machines have slow disks and few cores.
@@ -23,5 +24,6 @@ export const options = make(
   }),
 );
 
-export { setup, default } from './lib/workload.js';
+export { setup, teardown } from './lib/lifecycle.js';
+export { default } from './lib/workload.js';
 export const handleSummary = summary('smoke');

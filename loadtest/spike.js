@@ -2,14 +2,13 @@
 // spike, stale reads are not; the tail of the run shows whether the nodes recover.
 import { arrivals, options as make, rate, thresholds } from './lib/options.js';
 import { summary } from './lib/summary.js';
-import { text } from './lib/env.js';
 
 export const options = make(
   'spike',
   arrivals([
     { target: rate, duration: '20s' },
     { target: 10 * rate, duration: '10s' },
-    { target: 10 * rate, duration: text('DURATION', '30s') },
+    { target: 10 * rate, duration: '30s' },
     { target: rate, duration: '10s' },
     { target: rate, duration: '60s' },
     { target: 0, duration: '10s' },
@@ -24,5 +23,6 @@ export const options = make(
   }),
 );
 
-export { setup, default } from './lib/workload.js';
+export { setup, teardown } from './lib/lifecycle.js';
+export { default } from './lib/workload.js';
 export const handleSummary = summary('spike');

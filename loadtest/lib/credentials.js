@@ -1,9 +1,9 @@
 // Who a run is, by the variables of the command line. No message here repeats one of their values: it may be a secret.
-import { text } from './env.js';
+import { absolute, text } from './env.js';
 
 const token = readToken();
 
-// The header for each request.
+/** @type {Record<string, string>} the header for each request */
 export const authorization = token === '' ? {} : { Authorization: `Bearer ${token}` };
 
 // The client certificate, as k6's option of this name takes it.
@@ -36,11 +36,8 @@ function isSet(name) {
 }
 
 function read(name) {
-  const path = text(name);
-  // k6 would look for a relative path beside the script, not where the user stands.
-  const isAbsolute = /^([A-Za-z]:)?[\\/]/.test(path);
   try {
-    return open(isAbsolute ? path : `${text('PWD', '.')}/${path}`).trim();
+    return open(absolute(text(name))).trim();
   } catch (_) {
     throw new Error(`${name} must be the path of a file that can be read`);
   }

@@ -33,6 +33,11 @@ export function text(name, fallback) {
   return __ENV[name] || fallback;
 }
 
+// k6 would look for a relative path beside the script, not where the user stands.
+export function absolute(path) {
+  return /^([A-Za-z]:)?[\\/]/.test(path) ? path : `${text('PWD', '.')}/${path}`;
+}
+
 function list(name, fallback) {
   if (text(name, fallback).includes('@')) {
     throw new Error(`${name} takes no user and password; set KVORUM_TOKEN_FILE`);

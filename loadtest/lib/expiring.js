@@ -1,7 +1,8 @@
 // Keys that end by themselves. Each is written once: half of them for a second, the others for longer than any run.
 import { check } from 'k6';
 import { Counter } from 'k6/metrics';
-import { field, get, putExpiring } from './kv.js';
+import { field } from './failover.js';
+import { get, putExpiring } from './kv.js';
 import { skewMillis } from './env.js';
 
 const wrongEnds = new Counter('kvorum_wrong_ends');

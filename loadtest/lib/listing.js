@@ -1,6 +1,7 @@
 // Reads a whole list in pages, each from a target at random: the place in it is the last key.
 import { check } from 'k6';
-import { field, list } from './kv.js';
+import { field } from './failover.js';
+import { list } from './kv.js';
 
 const pageKeys = 20;
 
@@ -13,7 +14,7 @@ export function listed(prefix) {
     if (!check(page, { 'list answers 200': (r) => r.status === 200 }, { op: 'list' })) {
       return null;
     }
-    keys.push(...page.json('keys').map((entry) => entry.key));
+    keys.push(...field(page, 'keys').map((entry) => entry.key));
     after = field(page, 'next') || null;
   } while (after !== null);
   return keys;

@@ -1,5 +1,6 @@
 // Scenarios and thresholds, shared by every profile.
 import { tlsAuth } from './credentials.js';
+import { fitted } from './duration.js';
 import { number, targets } from './env.js';
 
 // The load in iterations per second that counts as an ordinary day; the other profiles are multiples of it.
@@ -34,6 +35,8 @@ export function options(profile, scenario, limits = thresholds()) {
     tags: { profile, targets: String(targets.length) },
     summaryTrendStats: ['avg', 'min', 'med', 'p(90)', 'p(95)', 'p(99)', 'max'],
     discardResponseBodies: false,
+    // A soak leaves hundreds of thousands of keys to delete.
+    teardownTimeout: '30m',
     tlsAuth,
     userAgent: 'kvorum-loadtest',
   };
@@ -48,6 +51,6 @@ export function arrivals(stages, startRate = 0) {
     timeUnit: '1s',
     preAllocatedVUs: Math.min(number('VUS', 50), number('MAX_VUS', 1000)),
     maxVUs: number('MAX_VUS', Math.max(100, number('VUS', 50), Math.min(2000, Math.ceil(peak / 5)))),
-    stages,
+    stages: fitted(stages),
   };
 }

@@ -8,6 +8,9 @@ const out = text('OUT', decodeURIComponent(import.meta.resolve('../out').replace
 
 export function summary(profile) {
   return (data) => {
+    if (data.setup_data === undefined) {
+      return {}; // the run never began, and must neither bury its reason nor replace earlier results
+    }
     const report = render(profile, data);
     return {
       stdout: report,

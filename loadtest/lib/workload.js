@@ -4,7 +4,7 @@ import { check } from 'k6';
 import exec from 'k6/execution';
 import { Counter } from 'k6/metrics';
 import { expire } from './expiring.js';
-import { contextOf, get, put, remove, requireAccess, valueOf } from './kv.js';
+import { contextOf, get, put, remove, valueOf } from './kv.js';
 import { listed } from './listing.js';
 import { keysPerVu, mix, quorum, targets, valueBytes } from './env.js';
 
@@ -18,13 +18,6 @@ const padding = 'x'.repeat(valueBytes);
 // write; certain is false after a write whose outcome is unknown, until the next write that was acknowledged.
 const states = new Map();
 let sequence = 0;
-
-// Run by k6 once, before the load. The prefix keeps the keys of different runs apart.
-export function setup() {
-  const prefix = `load/${Date.now().toString(36)}-${Math.floor(Math.random() * 1e9).toString(36)}`;
-  requireAccess(prefix);
-  return { prefix };
-}
 
 export default function iteration({ prefix }) {
   const own = `${prefix}/${exec.vu.idInTest}/`;
