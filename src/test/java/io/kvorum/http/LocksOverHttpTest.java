@@ -28,10 +28,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's shell functions share a lock with the Java client. */
+// An interrupt does not end a read from a shell that prints nothing.
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LocksOverHttpTest {
     private static final Pattern FUNCTIONS = Pattern.compile("(?s)## Over HTTP.*?```bash\n(.*?)\n(acquire &&.*?)\n```");
     private static final String HAS_TOOLS =
@@ -133,7 +136,7 @@ class LocksOverHttpTest {
         await(NODE.client().delete("lock:report"));
         KvLock lock = await(java.lock("report", PATIENT));
 
-        assertThat(run("renew || renew || release || echo $STATUS")).isEqualTo("412");
+        assertThat(run("renew || renew || release; echo $STATUS")).isEqualTo("412");
 
         assertThat(await(lock.extend(Duration.ofMinutes(1), Duration.ZERO))).isTrue();
         await(lock.unlock());
