@@ -20,7 +20,6 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.Charset;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -179,22 +177,15 @@ class CommonReadersTest {
                 .contains(DOCUMENT);
     }
 
+    /** A copy made by a raw read and a raw write must have the type of its original. */
     @ParameterizedTest
-    @CsvSource({
-        "text/plain, Grüße, UTF-8, text/plain; charset=utf-8",
-        "Text/CSV;header=present, Grüße, UTF-8, Text/CSV;header=present; charset=utf-8",
-        "text/plain, hello, UTF-8, text/plain",
-        "text/plain, Grüße, ISO-8859-1, text/plain",
-        "text/plain;Charset=latin1, Grüße, UTF-8, text/plain;Charset=latin1",
-        "application/xml, Grüße, UTF-8, application/xml"
-    })
-    void a_raw_text_names_its_charset_if_it_would_be_garbled_without(
-            String stored, String text, Charset encoding, String sent) {
-        Versioned value = state(sibling("a", 1, new Value(text.getBytes(encoding), stored)));
+    @ValueSource(strings = {"text/csv", "text/csv; charset=utf-8", "Text/CSV;header=present"})
+    void a_raw_read_returns_the_type_as_it_was_stored(String stored) {
+        Versioned value = state(sibling("a", 1, new Value("Grüße".getBytes(UTF_8), stored)));
         api.coordinator = question -> Future.succeededFuture(ApiFixture.read("k", value));
 
-        assertThat(api.send("GET", "/kv/k?raw=True").header("Content-Type")).isEqualTo(sent);
+        assertThat(api.send("GET", "/kv/k?raw=True").header("Content-Type")).isEqualTo(stored);
         assertThat(api.send("GET", "/kv/k", "Accept", stored).header("Content-Type"))
-                .isEqualTo(sent);
+                .isEqualTo(stored);
     }
 }

@@ -200,7 +200,7 @@ class ProxiedStreamsTest {
                     "Content-Length",
                     length,
                     header,
-                    "true"));
+                    "True"));
             // The same loop answers this, after it has read the first line.
             assertThat(api.send("GET", "/health/live").status()).isEqualTo(200);
             assertThat(api.asked).isEmpty();

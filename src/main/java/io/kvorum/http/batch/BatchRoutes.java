@@ -67,7 +67,6 @@ public final class BatchRoutes {
     public Future<Answer> post(Exchange exchange) {
         IdempotencyKey.warnIfSent(exchange);
         requireNoCondition(exchange);
-        boolean asksToBuffer = exchange.headerFlag(BUFFER);
         Function<Operation, RequestOptions> others = inQuery(exchange);
         String header = exchange.header(HttpHeaders.CONTENT_TYPE);
         MediaType type = MediaType.parse(header).requireUtf8();
@@ -75,7 +74,7 @@ public final class BatchRoutes {
         exchange.requireBody();
         if (type.name().equals(MediaType.NDJSON_NAME)) {
             BatchAnswer answer = answer(exchange, others, accept, MediaType.NDJSON_NAME);
-            return isReadFirst(exchange, asksToBuffer)
+            return isReadFirst(exchange)
                     ? exchange.body(maxBody)
                             .compose(body -> answer.run(new GivenItems(lines(JsonBodies.withoutMark(body)))))
                     : answer.run(new BatchLines(exchange.lines(maxLine, answer::advance)));
@@ -99,9 +98,11 @@ public final class BatchRoutes {
      * Whether to read all lines before responding to the first. nginx stops sending a request body once the response
      * has begun.
      */
-    private boolean isReadFirst(Exchange exchange, boolean asksToBuffer) {
+    private boolean isReadFirst(Exchange exchange) {
         String length = exchange.header(HttpHeaders.CONTENT_LENGTH);
-        return length != null && (exchange.isProxied() || asksToBuffer) && Long.parseLong(length.strip()) <= maxBody;
+        return length != null
+                && (exchange.isProxied() || Boolean.parseBoolean(exchange.header(BUFFER)))
+                && Long.parseLong(length.strip()) <= maxBody;
     }
 
     /**
@@ -122,7 +123,6 @@ public final class BatchRoutes {
     private BatchAnswer answer(
             Exchange exchange, Function<Operation, RequestOptions> others, Accept accept, String form) {
         accept.require(form);
-        boolean isBackground = exchange.headerFlag(BACKGROUND);
         BatchAnswer answer = new BatchAnswer(
                 transport -> gateway.batch(new HttpSender(exchange), others, exchange.requestId(), transport), form);
         // Numbered results promise the client that no result waits for a slower one, which holds only if the response
@@ -131,7 +131,7 @@ public final class BatchRoutes {
             answer.answerInAnyOrder(scheduler);
             exchange.putHeader(WatchRoutes.BUFFERING, "no");
         }
-        if (isBackground) {
+        if (Boolean.parseBoolean(exchange.header(BACKGROUND))) {
             answer.runInBackground(gateway.awaitCompaction());
         }
         exchange.whenGone(answer::stop);

@@ -103,10 +103,15 @@ public final class ClusterRoutes {
     public Future<Answer> leave(Exchange exchange) {
         check(exchange);
         gate.requireNoStranger(exchange);
-        boolean force = !exchange.headerFlag(GRACEFUL);
+        boolean force = !isGraceful(exchange);
         return JsonBodies.read(exchange, LEAVE)
                 .map(fields -> id(fields.text("id")))
                 .compose(id -> change(exchange, "leave", id, new Leave(id, force)));
+    }
+
+    private static boolean isGraceful(Exchange exchange) {
+        String text = exchange.header(GRACEFUL);
+        return text != null && RequestRules.flag(() -> "header " + GRACEFUL, text);
     }
 
     public Future<Answer> confirm(Exchange exchange) {

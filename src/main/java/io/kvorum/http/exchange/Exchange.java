@@ -66,12 +66,6 @@ public interface Exchange {
     /** The request's header, null when absent. */
     String header(CharSequence name);
 
-    /** Whether a header says true. Throws {@link KvorumException} INVALID_REQUEST if it says neither true nor false. */
-    default boolean headerFlag(String name) {
-        String text = header(name);
-        return text != null && RequestRules.flag(() -> "header " + name, text);
-    }
-
     /** A list-valued request header, joined from all of its lines (RFC 9110, section 5.3); null when absent. */
     String headerList(CharSequence name);
 

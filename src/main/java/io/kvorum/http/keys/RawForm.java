@@ -3,11 +3,9 @@ package io.kvorum.http.keys;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.MediaType;
-import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.request.RequestRules;
 import io.kvorum.version.Value;
-import java.util.Locale;
 
 /**
  * Content negotiation for reads: decides whether a client gets a value's raw bytes instead of the JSON envelope, and
@@ -23,9 +21,7 @@ final class RawForm {
     static String type(Value value) {
         return value.isJson()
                 ? MediaType.JSON_NAME
-                : value.contentType() == null && Utf8.isValid(value.bytes())
-                        ? TEXT
-                        : withCharset(typeOfBytes(value), value);
+                : value.contentType() == null && Utf8.isValid(value.bytes()) ? TEXT : typeOfBytes(value);
     }
 
     /**
@@ -51,7 +47,7 @@ final class RawForm {
             throw Accept.notAcceptable(MediaType.JSON_NAME + ", " + MediaType.BYTES_NAME
                     + (value.contentType() == null ? ", " + TEXT_NAME : ", " + type));
         }
-        return raw > json || (raw == json && accept.isAddressBar() && isShown(type)) ? withCharset(type, value) : null;
+        return raw > json || (raw == json && accept.isAddressBar() && isShown(type)) ? type : null;
     }
 
     /**
@@ -61,18 +57,6 @@ final class RawForm {
     private static String typeOfBytes(Value value) {
         String type = value.contentType();
         return type != null && RequestRules.isContentType(type) ? type : MediaType.BYTES_NAME;
-    }
-
-    /**
-     * Adds the charset to a text type that was stored without one, if the value is UTF-8 and would be garbled in the
-     * Latin-1 that readers assume. JSON responses show such a value as UTF-8 too.
-     */
-    private static String withCharset(String type, Value value) {
-        String lowerCase = type.toLowerCase(Locale.ROOT);
-        boolean lacksCharset = lowerCase.startsWith("text/") && !lowerCase.contains("charset=");
-        return lacksCharset && !ByteScan.isAscii(value.bytes()) && Utf8.isValid(value.bytes())
-                ? type + MediaType.IN_UTF8
-                : type;
     }
 
     /** Whether a browser can display the type, which in JSON would be a wall of Base64. */

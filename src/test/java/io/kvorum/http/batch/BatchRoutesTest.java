@@ -86,15 +86,12 @@ class BatchRoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"X-Kvorum-Buffer", "X-Kvorum-Background"})
-    void a_flag_in_a_header_is_true_or_false_in_any_case(String header) {
-        String items = "[{\"key\":\"a\",\"value\":\"1\"}]";
-        assertRefused(
-                api.sendBody("POST", "/kv", items, header, "None"),
-                400,
-                header + " must be true or false, got \"None\"");
-        assertThat(statuses(lines(api.sendBody("POST", "/kv", "{\"key\":\"a\",\"value\":\"1\"}", header, "False"))))
-                .containsExactly(200);
+    @ValueSource(strings = {"1", "yes", "", "None", "False"})
+    void a_batch_runs_whatever_its_headers_for_buffering_and_background_say(String text) {
+        for (String header : List.of("X-Kvorum-Buffer", "X-Kvorum-Background")) {
+            assertThat(statuses(lines(api.sendBody("POST", "/kv", "{\"key\":\"a\",\"value\":\"1\"}", header, text))))
+                    .containsExactly(200);
+        }
     }
 
     @Test
