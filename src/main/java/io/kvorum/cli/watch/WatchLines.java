@@ -1,9 +1,12 @@
 package io.kvorum.cli.watch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kvorum.cli.command.Failures;
 import io.kvorum.cli.keys.KeyPrinter;
 import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.client.WatchEvent;
+import io.kvorum.json.JsonLines;
 import io.vertx.core.json.JsonObject;
 import java.util.Locale;
 
@@ -36,6 +39,7 @@ final class WatchLines {
             json.put("code", Failures.name(event.problem()))
                     .put("detail", event.problem().detail());
         }
-        return json.encode();
+        byte[] line = JsonLines.inOneLine((json.encode() + "\n").getBytes(UTF_8));
+        return new String(line, 0, line.length - 1, UTF_8);
     }
 }

@@ -103,6 +103,22 @@ class WatchCommandTest {
     }
 
     @Test
+    void json_escapes_the_characters_at_which_some_readers_cut_lines() {
+        String raw = "ü\u0085\u2028\u2029";
+        Supplier<Outcome> watch = kvorum("watch", "--values", "-o", "json");
+        node.next()
+                .raw("event: put\ndata: {\"key\":\"%s\",\"value\":\"%s\"}\n\n".formatted(raw, raw))
+                .raw("event: put\ndata: {\"key\":\"k\",\"value\":[\"%s\"]}\n\n".formatted(raw))
+                .error(FailureCode.FORBIDDEN);
+
+        String escaped = "ü\\u0085\\u2028\\u2029";
+        assertThat(watch.get().lines())
+                .containsExactly(
+                        "{\"event\":\"put\",\"key\":\"%s\",\"value\":\"%s\"}".formatted(escaped, escaped),
+                        "{\"event\":\"put\",\"key\":\"k\",\"value\":[\"%s\"]}".formatted(escaped));
+    }
+
+    @Test
     @NeedsPosix
     void the_command_gets_keys_and_values_as_data_and_one_that_fails_ends_nothing(@TempDir Path directory)
             throws IOException {
