@@ -33,8 +33,9 @@ export { setup, teardown } from './lib/lifecycle.js';
 export const handleSummary = summary('follow');
 
 let lastSum = 0;
-/** @type {number | null} what this user's own key holds; null after an add that has failed */
+// What this user's own key held after its last successful add, and how many adds of unknown outcome may still show in it.
 let ownSum = 0;
+let addsInDoubt = 0;
 
 /** @param {{prefix: string}} run */
 export function count({ prefix }) {
@@ -55,12 +56,14 @@ export function count({ prefix }) {
  */
 function countAlone(key) {
   const added = add(key, 'add=1', 'add');
-  const before = ownSum;
-  if (added.status === 200 && before !== null) {
+  if (added.status === 200) {
+    const surplus = valueOf(added) - ownSum - 1;
+    if (check(surplus, { 'each add counts once': (count) => count >= 0 && count <= addsInDoubt })) {
+      addsInDoubt -= surplus;
+    }
     ownSum = valueOf(added);
-    check(ownSum, { 'each add counts once': (sum) => sum === before + 1 });
-  } else {
-    ownSum = null;
+  } else if (added.status === 504) {
+    addsInDoubt++;
   }
 }
 

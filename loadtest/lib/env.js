@@ -35,7 +35,12 @@ export function text(name, fallback) {
 
 // k6 would look for a relative path beside the script, not where the user stands.
 export function absolute(path) {
-  return /^([A-Za-z]:)?[\\/]/.test(path) ? path : `${text('PWD', '.')}/${path}`;
+  return isAbsolute(path) ? path : `${text('PWD', '.')}/${path}`;
+}
+
+/** @param {string} path */
+export function isAbsolute(path) {
+  return /^([A-Za-z]:)?[\\/]/.test(path);
 }
 
 function list(name, fallback) {

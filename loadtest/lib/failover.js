@@ -1,4 +1,5 @@
 // @ts-check
+/* global console */
 // Sends a request to one target after another, by the rules of src/docs/develop/languages.md.
 import { sleep } from 'k6';
 import http from 'k6/http';
@@ -42,13 +43,25 @@ const LONGEST_BACKOFF_MILLIS = 30_000;
 // These refusals are remembered with a write's id, so they also hold for its earlier attempts.
 const VERDICTS = ['precondition_failed', 'not_found', 'not_a_number', 'overflow'];
 
+// A healthy node gives these errors too, if the machine is slow. Any other error may be due to slowness once a request is this old.
+const TIMING_CODES = ['request_timeout', 'deadline_expired', 'outcome_unknown', 'id_too_old', 'clock_skew'];
+const SLOW_MILLIS = 1000;
+
 // k6 would count each attempt in this metric of its own. It leaves out those without a responseCallback, so it can count requests.
 const failedRequests = new Rate('http_req_failed');
-export const failovers = new Counter('kvorum_failovers');
+const failovers = new Counter('kvorum_failovers');
+const errorFailovers = new Counter('kvorum_failovers_after_errors');
+const internalErrors = new Counter('kvorum_internal_errors');
 const failoverDuration = new Trend('kvorum_failover_duration', true);
 
 /** @type {Map<string, {untilMillis: number, backoffMillis: number}>} the targets that this user tries last */
 const avoided = new Map();
+let hasLoggedInternalError = false;
+
+/** The summary omits a metric without samples. */
+export function startCounters() {
+  [failovers, errorFailovers, internalErrors].forEach((counter) => counter.add(0));
+}
 
 /**
  * Sends a request of the load, and counts it as failed unless it ends with one of these statuses.
@@ -60,10 +73,11 @@ export function measured(request, expected) {
     send({ method: 'GET', path: '/health/live', tags: { name: 'GET /health/live', op: 'setup' } });
   }
   const began = Date.now();
-  const { response, attempts } = send(request);
+  const { response, attempts, errors } = send(request);
   failedRequests.add(!expected.includes(response.status), request.tags);
   if (attempts > 1) {
     failovers.add(attempts - 1, request.tags);
+    errorFailovers.add(errors, request.tags);
     if (!request.waitMillis) {
       failoverDuration.add(Date.now() - began, request.tags);
     }
@@ -73,7 +87,7 @@ export function measured(request, expected) {
 
 /**
  * Gives the response that ends the request. As from a node, its status is 504 if a write may have been applied, and 503 if no node
- * was reached.
+ * was reached. Also gives the number of attempts, and how many of them were repeated because of a node's own error.
  * @param {Request} request
  */
 export function send(request) {
@@ -81,6 +95,7 @@ export function send(request) {
   const began = Date.now();
   /** @type {string[]} */
   let untried = targets;
+  let errors = 0;
   for (let attempts = 1; ; attempts++) {
     const target = choose(untried);
     untried = untried.filter((other) => other !== target);
@@ -92,13 +107,25 @@ export function send(request) {
     const hasTime = untried.length > 0 || Date.now() - began < (write?.isInDoubt ? IN_DOUBT_MILLIS : REFUSED_MILLIS);
     if (!(mayPass && isRepeatable && isWanted && hasTime)) {
       const isDecided = response !== null && (response.status < 400 || VERDICTS.includes(code));
-      return { response: write?.isInDoubt && !isDecided ? withoutBody(504) : (response ?? withoutBody(503)), attempts };
+      return { response: write?.isInDoubt && !isDecided ? withoutBody(504) : (response ?? withoutBody(503)), attempts, errors };
+    }
+    if (response !== null && isOwnError(response, Date.now() - began)) {
+      errors++;
     }
     if (untried.length === 0) {
       sleep(PAUSE_SECONDS);
       untried = targets;
     }
   }
+}
+
+/**
+ * Whether a node's error is one that a slow machine does not explain. Slowness can also make a node call itself sick.
+ * @param {Response} error
+ * @param {number} elapsedMillis since the request began
+ */
+function isOwnError(error, elapsedMillis) {
+  return elapsedMillis < SLOW_MILLIS && !TIMING_CODES.includes(field(error, 'code')) && error.headers['X-Kvorum-Sick'] === undefined;
 }
 
 /**
@@ -140,14 +167,31 @@ export function attempt(target, request, id = []) {
     const trouble = /** @type {Error} */ (failure).message.replace(/^\w+ ".*?": /, '');
     ended = { response: null, trouble, isUnknown: !/^(dial|lookup)\b/.test(trouble), mayPass: true };
   }
-  const headers = ended.response?.headers;
+  const { status, headers } = ended.response ?? {};
   const isHealthy = headers !== undefined && headers['X-Kvorum-Sick'] === undefined;
   // A starting node names no time, although the cluster takes ids.
-  if (isHealthy || headers?.['X-Kvorum-Time'] !== undefined) {
+  if (headers?.['X-Kvorum-Time'] !== undefined || (isHealthy && (status === 200 || status === 400))) {
     hearTime(headers['X-Kvorum-Time'], sentMillis);
+  }
+  if (status === 500) {
+    countInternalError(target, request, ended.trouble);
   }
   note(target, isHealthy);
   return ended;
+}
+
+/**
+ * A node's 500 is a bug, even if another node then serves the request. Each user logs only its first one.
+ * @param {string} target
+ * @param {Request} request
+ * @param {string} detail
+ */
+function countInternalError(target, request, detail) {
+  internalErrors.add(1, request.tags);
+  if (!hasLoggedInternalError) {
+    hasLoggedInternalError = true;
+    console.error(`${target} answered ${request.tags.name} with 500: ${detail}`);
+  }
 }
 
 /**

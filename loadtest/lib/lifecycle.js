@@ -2,26 +2,34 @@
 /* global console, open */
 // What k6 runs once before the load, and once after it. It runs the teardown also after a failed threshold or one Ctrl+C.
 import exec from 'k6/execution';
-import { absolute, targets, text } from './env.js';
-import { attempt, failovers, field, send } from './failover.js';
+import { isAbsolute, targets, text } from './env.js';
+import { attempt, field, send, startCounters } from './failover.js';
 import { onKey, onPage } from './kv.js';
 
 // Few enough for one batch to end within an attempt's time, even if every key needs a Paxos round.
 const PAGE_KEYS = 200;
 const MOST_PASSES = 5;
 
-// Only now can a script open files.
-const isOutMissing = isMissing(text('OUT', ''));
+// k6 does not tell scripts its working directory, and PWD is stale unless a shell has started k6. Only Linux has this link.
+const WORKING_DIRECTORY = '/proc/self/cwd';
 
-/** @param {string} directory */
-function isMissing(directory) {
-  // Without PWD, as on Windows, a relative path cannot be looked up.
-  if (directory === '' || absolute(directory).startsWith('./')) {
+// Only now can a script open files.
+const isOutMissing = isSurelyMissing(text('OUT', ''));
+
+/** @param {string} path */
+function isSurelyMissing(path) {
+  // When a script opens a path, k6 removes each ".." as text, which gives another directory after a link.
+  if (path === '' || path.split(/[\\/]/).includes('..')) {
     return false;
   }
+  return isAbsolute(path) ? isMissing(path) : !isMissing(WORKING_DIRECTORY) && isMissing(`${WORKING_DIRECTORY}/${path}`);
+}
+
+/** @param {string} absolutePath */
+function isMissing(absolutePath) {
   try {
-    open(absolute(directory));
-    return true;
+    open(absolutePath);
+    return false;
   } catch (failure) {
     return /no such file|not a directory|cannot find/.test(String(failure));
   }
@@ -30,12 +38,12 @@ function isMissing(directory) {
 /** The prefix keeps the keys of different runs apart. */
 export function setup() {
   if (isOutMissing) {
-    exec.test.abort(`OUT is not a directory, and k6 cannot create one. Use loadtest/run in place of k6 run, or create ${text('OUT', '')}`);
+    exec.test.abort(`OUT does not exist, and k6 cannot create a directory. Use loadtest/run in place of k6 run, or create ${text('OUT', '')}`);
   }
   const prefix = `load/${Date.now().toString(36)}-${Math.floor(Math.random() * 1e9).toString(36)}`;
   requireCluster(prefix);
-  // The summary omits a metric without samples.
-  failovers.add(0);
+  console.info(`The keys of this run are under ${prefix}/`);
+  startCounters();
   return { prefix };
 }
 

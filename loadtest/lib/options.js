@@ -31,7 +31,8 @@ export function thresholds(overrides = {}) {
 export function options(profile, scenario, limits = thresholds()) {
   return {
     scenarios: { [profile]: Object.assign({ gracefulStop: '10s' }, scenario) },
-    thresholds: limits,
+    // The failover hides a node's 500 from all other thresholds.
+    thresholds: { kvorum_internal_errors: ['count<1'], ...limits },
     tags: { profile, targets: String(targets.length) },
     summaryTrendStats: ['avg', 'min', 'med', 'p(90)', 'p(95)', 'p(99)', 'max'],
     discardResponseBodies: false,
