@@ -1,0 +1,14 @@
+// The client of the Kvorum key-value store, for any runtime with fetch. See develop/javascript.md in the manual.
+/// <reference lib="esnext.disposable" preserve="true" />
+
+export { DELETE, Kvorum } from './client.js';
+export {
+  ConditionFailedError, KvorumError, LockHeldError, RejectedError, SiblingsError, UnavailableError, UnknownOutcomeError,
+} from './errors.js';
+export { FencedLock } from './lock.js';
+export { Mirror } from './mirror.js';
+export { Entry, Operation, Outcome } from './operations.js';
+export { Watch } from './watch.js';
+
+/** @typedef {import('./watch.js').WatchEvent} WatchEvent */
+/** @typedef {import('./mirror.js').MirrorStatus} MirrorStatus */

@@ -1,0 +1,180 @@
+// The sender's side of retryable writes, which internals/retryable-writes.md in the manual explains.
+//
+// 1. An attempt is *in doubt* until a node refuses it. While one is, the write keeps its id; without an id it is not sent again.
+// 2. In doubt, only a success or a refusal with a receipt decides the write. Any other failure speaks for one attempt only.
+// 3. The windows of a plain write never overlap, and only its latest attempt's success ends it.
+// 4. A write waits for the client's earlier writes to its key, and for the windows that they have left open. So no repeat undoes a later
+//    write. Conditional writes, adds and takes cannot undo each other, and share their turn.
+
+import { UnavailableError, UnknownOutcomeError } from './errors.js';
+import { randomHex } from './json.js';
+import { Queues } from './queues.js';
+import { after, now } from './time.js';
+
+// A round stores these refusals in a receipt, so that no earlier attempt can still apply.
+const VERDICTS = ['precondition_failed', 'not_found', 'not_a_number', 'overflow'];
+const BAD_TIME = ['id_too_old', 'clock_skew'];
+const NO_IDS = ['needs_lww', 'level_not_reached'];
+export const REFUSED_ID = [...BAD_TIME, ...NO_IDS];
+export const MAX_REFUSED_IDS = 3;
+
+/**
+ * A hybrid timestamp as a number: 48 bits of milliseconds, and 16 of a counter.
+ * @param {string} timestamp
+ */
+export function packed(timestamp) {
+  const [time, counter] = timestamp.split('.');
+  return BigInt(time) << 16n | BigInt(counter);
+}
+
+const text = (/** @type {bigint} */ timestamp) => `${timestamp >> 16n}.${String(timestamp & 0xFFFFn).padStart(5, '0')}`;
+const latest = (/** @type {bigint[]} */ timestamps) => timestamps.reduce((one, other) => (one > other ? one : other), 0n);
+
+/** The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock. */
+export class WriteIds {
+  knowsTime = false;
+  name = '';
+  queues = new Queues();
+  #origin = 0;
+  #last = 0n;
+
+  /**
+   * The node read its clock at some moment since `sentAt`, so the estimate moves only as far as is needed to agree with that.
+   * @param {number} clusterMillis @param {number} sentAt
+   */
+  hear(clusterMillis, sentAt) {
+    const earliest = clusterMillis - now();
+    this.#origin = this.knowsTime ? Math.max(earliest, Math.min(this.#origin, clusterMillis - sentAt)) : earliest;
+    this.knowsTime = true;
+    // After the cluster's clocks were set back, births could repeat under the old name.
+    if (!this.name || Number(this.#last >> 16n) - this.millis() > 1000) [this.name, this.#last] = [randomHex(), 0n];
+  }
+
+  millis() {
+    return Math.floor(this.#origin + now());
+  }
+
+  /** A timestamp that is later than `past`, and than all earlier ones. */
+  tick(past = 0n) {
+    return this.#last = latest([this.#last + 1n, past + 1n, BigInt(this.millis()) << 16n]);
+  }
+}
+
+/** One write through all its attempts. It must be ended. A plain write has no condition, and is neither an add nor a take. */
+export class Write {
+  #ids;
+  #plain;
+  #id = '';
+  #birth = 0n;
+  #refusedIds;
+  #begunAt = 0;
+  #leastWindow = 0;
+  /**
+   * The attempts in doubt, oldest first, each with the end of its window or 0.
+   * @type {Map<object, bigint>}
+   */
+  #doubts = new Map();
+
+  /** @param {WriteIds} ids @param {string} key @param {boolean} plain @param {boolean} retry */
+  constructor(ids, key, plain, retry) {
+    this.#ids = ids;
+    this.#plain = plain;
+    this.#refusedIds = retry ? 0 : MAX_REFUSED_IDS;
+    this.turn = ids.queues.join(key, this, !plain);
+  }
+
+  inDoubt() {
+    return this.#doubts.size > 0;
+  }
+
+  canRepeat() {
+    return this.#id !== '' || !this.inDoubt();
+  }
+
+  /** The time until the last window closes. */
+  delay() {
+    const closes = latest([...this.#doubts.values()]);
+    return closes ? Math.max(0, Number(closes >> 16n) - this.#ids.millis()) : 0;
+  }
+
+  /**
+   * The fields of an attempt that is about to be sent.
+   * @param {object} attempt @param {number} window how long a healthy node may take to get to it
+   */
+  begin(attempt, window) {
+    if (!this.canRepeat()) throw new Error('A write without an id is never repeated. Report this bug');
+    const first = !this.inDoubt();
+    const opens = this.#ids.tick(latest([...this.#doubts.values()]));
+    if (first) {
+      this.#birth = this.#ids.knowsTime && this.#refusedIds < MAX_REFUSED_IDS ? opens : 0n;
+      this.#id = this.#birth ? `${text(opens)}-${this.#ids.name}` : '';
+    }
+    const length = Math.ceil(Math.max(this.#leastWindow, window * 2 ** Math.min(this.#doubts.size, 2)));
+    const closes = this.#plain && this.#id ? ((opens >> 16n) + BigInt(length)) << 16n : 0n;
+    this.#doubts.set(attempt, closes);
+    this.#begunAt = now();
+    if (!this.#id) return undefined;
+    let oldest = this.#birth;
+    for (const other of /** @type {Set<Write>} */ (this.turn.members)) if (other.#birth && other.#birth < oldest) oldest = other.#birth;
+    return { id: this.#id, done: text(oldest - 1n), ...first && { first }, ...closes > 0n && { window: `${text(opens)}-${text(closes)}` } };
+  }
+
+  /** @param {object} attempt */
+  refused(attempt) {
+    this.#doubts.delete(attempt);
+  }
+
+  /**
+   * Returns whether this success ends the write.
+   * @param {object} attempt @param {string} timestamp
+   */
+  succeeded(attempt, timestamp) {
+    if (this.#plain && !this.#isLatest(attempt)) return false;
+    // A timestamp beyond the window is that of a round, which later writes of the key exceed anyway.
+    if (packed(timestamp) < (this.#doubts.get(attempt) ?? 0n)) this.#ids.tick(packed(timestamp));
+    this.#doubts.clear();
+    return true;
+  }
+
+  /**
+   * Returns whether this failure ends the write. Its outcome is then unknown if it is still in doubt.
+   * @param {object} attempt @param {import('./errors.js').KvorumError} failure
+   */
+  failed(attempt, failure) {
+    const { code, problem } = failure;
+    const isLatest = this.#isLatest(attempt);
+    if (failure instanceof UnknownOutcomeError) return isLatest && (!this.#id || problem.repeatable === false);
+    const badTime = this.#id !== '' && BAD_TIME.includes(code);
+    if (badTime) {
+      this.#refusedIds++;
+      this.#leastWindow = Math.min(2000, 2 * (now() - this.#begunAt));
+    }
+    if (badTime || failure instanceof UnavailableError) {
+      this.refused(attempt);
+      return false;
+    }
+    // The refusal of a first attempt leaves no receipt, so a later attempt may still succeed.
+    if (!isLatest) return false;
+    this.refused(attempt);
+    if (this.#id && !this.inDoubt() && NO_IDS.includes(code)) {
+      this.#refusedIds = MAX_REFUSED_IDS;
+      return false;
+    }
+    if (VERDICTS.includes(code)) this.#doubts.clear();
+    return true;
+  }
+
+  /** @param {object} attempt */
+  #isLatest(attempt) {
+    return attempt === [...this.#doubts.keys()].at(-1);
+  }
+
+  end() {
+    const leave = () => {
+      this.#ids.tick(latest([...this.#doubts.values()]));
+      this.turn.leave();
+    };
+    if (this.delay()) after(this.delay(), leave, true);
+    else leave();
+  }
+}

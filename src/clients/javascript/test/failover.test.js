@@ -1,0 +1,229 @@
+// Repeats, outcomes and sick nodes, against mock nodes.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { inspect } from 'node:util';
+import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
+import { parse, stringify } from '../src/json.js';
+import { packed, WriteIds } from '../src/writes.js';
+import { connect, mock, problem, until } from './support.js';
+
+/** @import { Json, Step } from './support.js' */
+
+const [FULL, QUOTA, FAILED] = [problem(507, 'disk_full'), problem(507, 'quota_exceeded'), problem(412, 'precondition_failed')];
+const birth = (/** @type {Json} */ item) => packed(item.id.split('-')[0]);
+const windowOf = (/** @type {Json} */ item) => item.window.split('-').map(packed);
+
+for (const loss of ['drop', 'cut', 502, 200, problem(504, 'outcome_unknown')]) {
+  test(`an add is repeated with its id, by the cluster's clock, after ${inspect(loss, { depth: -1 })}`, async (t) => {
+    const [one, two] = [await mock(t, loss), await mock(t)];
+    const before = one.millis();
+    assert.equal(await connect(t, [one, two]).add('k'), 1);
+    const [[first], [repeat]] = [one.items, two.items];
+    assert.deepEqual([first.first, repeat.first, repeat.id, first.window], [true, undefined, first.id, undefined]);
+    assert(before - 1 <= birth(first) >> 16n && birth(first) >> 16n <= one.millis());
+  });
+}
+
+test('the windows of a put never overlap, and the next write is born after them', async (t) => {
+  const node = await mock(t, 'drop', 'drop', 'ok');
+  const kv = connect(t, [node]);
+  await kv.put('k', 'old');
+  await kv.delete('k');
+  const [first, second, third, later] = node.items;
+  assert(windowOf(first)[1] <= windowOf(second)[0] && windowOf(second)[1] <= windowOf(third)[0] && windowOf(third)[0] < birth(later));
+  assert.deepEqual([second.id, third.id], [first.id, first.id]);
+});
+
+/** @type {[Step[], Function, string][]} */
+const OUTCOMES = [
+  [[QUOTA], RejectedError, 'quota_exceeded'],
+  [[FULL], UnavailableError, 'disk_full'],
+  [[problem(503, 'write_quorum_unavailable')], UnavailableError, 'write_quorum_unavailable'],
+  [[FAILED], ConditionFailedError, 'precondition_failed'],
+  [[404], UnavailableError, 'unavailable'],
+  [[413], RejectedError, 'too_large'],
+  [[502], UnknownOutcomeError, 'outcome_unknown'],
+  [[408], UnknownOutcomeError, 'outcome_unknown'],
+  [['drop', QUOTA], UnknownOutcomeError, 'outcome_unknown'],
+  [['drop', problem(403, 'forbidden')], UnknownOutcomeError, 'outcome_unknown'],
+  [['drop', FULL], UnknownOutcomeError, 'outcome_unknown'],
+  [['drop', 404], UnknownOutcomeError, 'outcome_unknown'],
+  [['drop', FAILED], ConditionFailedError, 'precondition_failed'],
+  [[problem(504, 'outcome_unknown', { repeatable: false }), 'ok'], UnknownOutcomeError, 'outcome_unknown'],
+];
+for (const [script, { name }, code] of OUTCOMES) {
+  test(`${script.map((step) => Object(step).code ?? step).join(' and then ')} is ${name}`, async (t) => {
+    // A write in doubt is repeated until its deadline.
+    const timeout = script[1] === FULL || script[1] === 404 ? 1000 : undefined;
+    await assert.rejects(connect(t, [await mock(t, ...script)]).add('k', 1, { timeout }), { name, code });
+  });
+}
+
+test('a proxy\'s 404 is no missing key', async (t) => {
+  assert.equal(await connect(t, [await mock(t, 404), await mock(t)]).get('k'), 1);
+});
+
+test('a write whose connection is refused is not applied', async (t) => {
+  const node = await mock(t);
+  const kv = connect(t, [node], { fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, Connection: 'close' } }) });
+  await kv.put('k', 1);
+  node.end();
+  await assert.rejects(kv.put('k', 1), { name: 'UnavailableError', message: /no connection/ });
+});
+
+for (const [hasIds, retryWrites] of [[false, true], [true, false]]) {
+  test(`with retryWrites ${retryWrites}, a write without an id is not repeated when a pooled connection breaks`, async (t) => {
+    const [one, two] = [await mock(t, 'ok', 'drop'), await mock(t)];
+    one.hasIds = two.hasIds = hasIds;
+    const kv = connect(t, [one, two], { retryWrites });
+    await kv.add('k');
+    await assert.rejects(kv.add('k'), UnknownOutcomeError);
+    assert.deepEqual([...one.items, ...two.items].map((item) => item.id), [undefined, undefined]);
+  });
+}
+
+test('a refused id is replaced, and at last left out', async (t) => {
+  const node = await mock(t, problem(503, 'id_too_old'), problem(400, 'clock_skew'), problem(503, 'id_too_old'), 'ok');
+  await connect(t, [node]).add('k');
+  assert.equal(new Set(node.items.map((item) => item.id)).size, 4);
+  assert.equal(node.items[3].id, undefined);
+});
+
+test('the refusal of a first attempt is ignored once its twin was sent', async (t) => {
+  const [one, two] = [await mock(t), await mock(t, 'hang', 'ok')];
+  one.script = [() => until(() => two.items.length).then(() => problem(404, 'not_found')), 'ok'];
+  assert.equal(await connect(t, [one, two]).take('k'), 1);
+});
+
+test('the late success of an earlier attempt does not end a put', async (t) => {
+  const [one, two] = [await mock(t), await mock(t, 'hang', QUOTA)];
+  one.script = [() => until(() => two.items.length).then(() => 'ok'), QUOTA];
+  await assert.rejects(connect(t, [one, two]).put('k', 1), UnknownOutcomeError);
+});
+
+for (const fault of /** @type {const} */ (['frozen', 'sick'])) {
+  test(`calls leave a ${fault} node even when no retry is left`, async (t) => {
+    const [one, two] = [await mock(t, problem(503, 'overloaded')), await mock(t, problem(503, 'overloaded'))];
+    const kv = connect(t, [one, two]);
+    for (let call = 0; call < 10; call++) await assert.rejects(kv.get('k'), UnavailableError);
+    [one.script, two.script, one[fault]] = [['hang'], ['ok'], true];
+    await Promise.all(['a', 'b', 'c'].map((key) => kv.put(key, 1)));
+    await kv.put('k', 2);
+    assert.deepEqual([one, two].map((node) => node.items.some((item) => item.value === 2)), [false, true]);
+  });
+}
+
+test('no write is sent to a frozen node', async (t) => {
+  const node = await mock(t);
+  node.frozen = true;
+  await assert.rejects(connect(t, [node]).put('k', 1, { timeout: 300 }), UnavailableError);
+  assert.deepEqual(node.items, []);
+});
+
+test('an overload is not multiplied', async (t) => {
+  const nodes = await Promise.all([1, 2, 3].map(() => mock(t, problem(503, 'overloaded'))));
+  const kv = connect(t, nodes);
+  for (let call = 0; call < 50; call++) await assert.rejects(kv.get('k'), UnavailableError);
+  assert(nodes.flatMap((node) => node.items).length <= 50 + 10 + 5);
+});
+
+test('an abort is unknown only for a write that was sent, and the next write is born after its window', async (t) => {
+  const [node, abort] = [await mock(t, 'hang', 'ok'), new AbortController()];
+  const kv = connect(t, [node]);
+  const [sent, queued] = ['old', 'queued'].map((value) => kv.put('k', value, { signal: abort.signal }));
+  await until(() => node.items.length);
+  abort.abort();
+  await Promise.all([
+    assert.rejects(sent, { name: 'UnknownOutcomeError', code: 'aborted' }),
+    assert.rejects(queued, { name: 'AbortError' }),
+    assert.rejects(kv.get('k', { signal: abort.signal }), { name: 'AbortError' }),
+    kv.put('k', 'new'),
+  ]);
+  const [old, later] = node.items;
+  assert(later.value === 'new' && birth(later) >= windowOf(old)[1] && packed(later.done) >= birth(old));
+});
+
+test('a later put waits for the repeat of an earlier one', async (t) => {
+  const node = await mock(t, 'drop', 'ok');
+  const kv = connect(t, [node]);
+  await Promise.all([kv.put('k', 'old'), kv.put('k', 'new')]);
+  assert.deepEqual(node.items.map((item) => item.value), ['old', 'old', 'new']);
+});
+
+test('an add does not report an open one as done', async (t) => {
+  const node = await mock(t);
+  node.script = [() => until(() => node.items.length >= 2).then(() => 'ok')];
+  const kv = connect(t, [node]);
+  await Promise.all([kv.add('k'), kv.add('k')]);
+  const [one, other] = node.items;
+  assert(one.id !== other.id && packed(one.done) < birth(other) && packed(other.done) < birth(one));
+});
+
+test('a batch repeats its writes with their ids, and keeps the order of a key', async (t) => {
+  const node = await mock(t, 'drop', 'ok');
+  const outcomes = await connect(t, [node]).batch([Operation.add('a', 1), Operation.add('a', 2), Operation.add('b', 3)]);
+  assert(outcomes.every((outcome) => outcome.succeeded));
+  assert.deepEqual(node.items.map((item) => item.add), ['1', '3', '1', '3', '2']);
+  assert.deepEqual([node.items[0].id, node.items[1].id], [node.items[2].id, node.items[3].id]);
+});
+
+test('an aborted batch tells which writes were sent', async (t) => {
+  const abort = new AbortController();
+  const kv = connect(t, [await mock(t, async () => abort.abort())]);
+  const outcomes = await kv.batch(Array.from({ length: 300 }, (_, number) => Operation.put(`${number}`, 1)), { signal: abort.signal });
+  const expected = [...Array(256).fill('UnknownOutcomeError'), ...Array(44).fill('UnavailableError')];
+  assert.deepEqual(outcomes.map(({ failure }) => failure?.name), expected);
+});
+
+test('waiting calls and responses have limits', async (t) => {
+  const kv = connect(t, [await mock(t)], { connections: 1, waitQueue: 1 });
+  await Promise.all([kv.get('k'), kv.get('k'), assert.rejects(kv.get('k'), /waitQueue/)]);
+  await assert.rejects(connect(t, [await mock(t)], { maxAnswerBytes: 10 }).get('k'), /maxAnswerBytes/);
+});
+
+test('ids get a new name when the cluster\'s clock is set back', () => {
+  const ids = new WriteIds();
+  ids.hear(1_800_000_000_000, performance.now());
+  const [name, born] = [ids.name, ids.tick()];
+  ids.hear(1_700_000_000_000, performance.now());
+  assert(ids.name !== name && ids.tick() < born);
+});
+
+test('only integers that a number would round become bigints', () => {
+  const text = '[9007199254740991,-9007199254740992,0.1234567890123456,1e+21,"\\" 12345678901234567890",{"12345678901234567890":1}]';
+  assert.deepEqual(parse(text), JSON.parse(text).with(1, -9007199254740992n));
+  assert.equal(stringify(parse(text)), text);
+});
+
+test('a token function is asked again, and its failure keeps the previous token', async (t) => {
+  const [node, tokens] = [await mock(t), ['old\n', undefined, 'new']];
+  const kv = connect(t, [node], { token: async () => tokens.shift() ?? assert.fail('no token') });
+  await until(async () => await kv.get('k') && node.items.at(-1)?.authorization === 'Bearer new');
+  assert.deepEqual([...new Set(node.items.map((item) => item.authorization))], ['Bearer old', 'Bearer new']);
+});
+
+test('no error shows a token', async (t) => {
+  const { url } = await mock(t, 413);
+  /** @type {[string, (string | (() => string))?][]} */
+  const cases = [[url, 's3cret'], [url, 's3cret\nmore'], [url, () => 's3cret ü'], [`http://me:s3cret@${url}`], [`${url}/?token=s3cret`]];
+  for (const [address, token] of cases) {
+    await assert.rejects(async () => connect(t, address, { token }).put('k', 1), (error) => !inspect(error, { depth: 9 }).includes('s3cret'));
+  }
+  assert.doesNotMatch(inspect(connect(t, url, { token: 's3cret' }), { depth: 9, showHidden: true }), /s3cret/);
+});
+
+test('a lock is lost when its lease cannot be renewed', async (t) => {
+  const node = await mock(t, problem(404, 'not_found'), 'ok', 'hang');
+  const lock = await connect(t, [node]).lock('report', { lease: 1000, margin: 7000 });
+  assert.match(await lock.lost(), /not renewed in time/);
+  assert(!lock.isHeld() && lock.signal.aborted);
+  assert.deepEqual([node.items[1].ttl, node.items[1].ifNoneMatch, node.items[2].ifMatch], ['8000ms', '*', 'e']);
+});
+
+test('a lock is lost when the machine has slept through its lease', async (t) => {
+  const lock = await connect(t, [await mock(t, problem(404, 'not_found'), 'ok')]).lock('report');
+  const woken = Date.now() + 20_000;
+  t.mock.method(Date, 'now', () => woken);
+  assert(!lock.isHeld());
+});

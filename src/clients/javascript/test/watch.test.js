@@ -1,0 +1,97 @@
+// Event streams, against mock nodes.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { UnavailableError } from 'kvorum';
+import { EventParser } from '../src/watch.js';
+import { all, connect, event, mock, problem, until } from './support.js';
+
+const TEXT = 'Grüße \u0085 \u2028 \u2029 😀';
+const put = (/** @type {string} */ key, /** @type {unknown} */ value = 1) => event('put', { key, value, etag: `${key}${value}` });
+
+test('events are split only at line ends, wherever the stream is cut', () => {
+  const expected = [{ name: 'put', data: `{"value":"${TEXT}"}\n`, id: undefined }, { name: 'synced', data: '{}\n', id: '7' }];
+  for (const lineEnd of ['\n', '\r\n', '\r']) {
+    const stream = `: hello\nretry: 1000\n\n${event('put', { value: TEXT })}${event('synced', {}, '7')}`.replaceAll('\n', lineEnd);
+    for (let cut = 1; cut < stream.length; cut++) {
+      const parser = new EventParser(1000);
+      assert.deepEqual([...parser.add(stream.slice(0, cut)), ...parser.add(stream.slice(cut))], expected);
+    }
+  }
+});
+
+test('a character may be cut between two pieces of a stream', async (t) => {
+  const bytes = [...Buffer.from(event('synced', {}, '7') + put('a', TEXT))];
+  const body = new ReadableStream({ start: (controller) => bytes.forEach((byte) => controller.enqueue(Uint8Array.of(byte))) });
+  const fetch = async () => new Response(body, { headers: { 'Content-Type': 'text/event-stream' } });
+  const watch = await connect(t, 'localhost', { fetch }).watch();
+  assert.equal((await watch.next()).value?.value, TEXT);
+});
+
+test('an event has a limit', () => {
+  assert.throws(() => [...new EventParser(10).add('data: 1234\ndata: 123')], /maxAnswerBytes/);
+});
+
+test('a watch resumes from its last id after half an event and a proxy\'s error', async (t) => {
+  const [one, two, three] = [await mock(t), await mock(t), await mock(t)];
+  one.stream = [event('synced', {}, '7'), event('unknown'), put('a', TEXT), put('half').slice(0, -1), null];
+  two.stream = 502;
+  three.stream = [event('delete', { key: 'a' }), event('resync', {}, '8'), event('synced', {}, '9'), event('synced', {}, '10'), put('b')];
+  const events = [];
+  for await (const { type, key, value } of connect(t, [one, two, three]).watch('a b/')) {
+    events.push([type, key, value].join());
+    if (key === 'b') break;
+  }
+  assert.deepEqual(events, [`put,a,${TEXT}`, 'delete,a,', 'resync,,', 'synced,,', 'put,b,1']);
+  assert.deepEqual(three.watches, [['/kv?prefix=a%20b%2F&watch=true&values=true', '7']]);
+});
+
+test('a watch that cannot begin fails', async (t) => {
+  const node = await mock(t);
+  node.end();
+  await assert.rejects(connect(t, [node]).watch('', { timeout: 200 }), UnavailableError);
+});
+
+test('a watch ends quietly when it is closed, and with the reason when it is aborted', async (t) => {
+  const [node, abort] = [await mock(t), new AbortController()];
+  node.stream = [event('synced', {}, '7')];
+  const kv = connect(t, [node]);
+  const [closed, aborted] = [await kv.watch(), await kv.watch('', { signal: abort.signal })];
+  const ends = Promise.all([all(closed), assert.rejects(all(aborted), { name: 'AbortError' })]);
+  closed.close();
+  abort.abort();
+  assert.deepEqual((await ends)[0], []);
+});
+
+test('a mirror leaves a frozen node, and drops the keys that a resync does not name', async (t) => {
+  const [one, two] = [await mock(t), await mock(t)];
+  one.stream = [event('resync', {}, '1'), put('a'), put('b'), event('synced', {}, '2')];
+  two.stream = [event('resync', {}, '3'), put('a'), put('c'), event('synced', {}, '4')];
+  /** @type {string[]} */
+  const news = [];
+  const mirror = await connect(t, [one, two]).mirror('', {
+    onChange: (key, entry) => news.push(`${key}=${entry?.value}`),
+    onStatus: ({ isCurrent, reason }) => news.push(isCurrent ? 'current' : reason.replace(/.*: /, '')),
+  });
+  assert.deepEqual([Object.fromEntries(mirror), mirror.isCurrent()], [{ a: 1, b: 1 }, true]);
+  one.frozen = true;
+  await until(() => news.includes('current'));
+  mirror.close();
+  assert.deepEqual(news, ['the node is unhealthy', 'c=1', 'b=undefined', 'current']);
+  assert.deepEqual([Object.fromEntries(mirror), mirror.status().hasEnded], [{ a: 1, c: 1 }, true]);
+});
+
+test('a mirror outlives a failing listener, but not an error event', async (t) => {
+  const [node, logged] = [await mock(t), t.mock.method(console, 'error', () => {})];
+  t.mock.method(console, 'warn', () => {});
+  node.stream = [event('synced', {}, '1'), put('a'), put('b'), event('error', problem(403, 'forbidden'))];
+  const mirror = await connect(t, [node]).mirror('', { onChange: () => assert.fail('on purpose') });
+  await until(() => mirror.status().hasEnded);
+  assert.deepEqual([mirror.size, logged.mock.callCount(), mirror.status().reason], [2, 2, 'Refused as forbidden']);
+});
+
+test('a mirror has a limit', async (t) => {
+  const node = await mock(t);
+  node.stream = [event('resync', {}, '1'), put('a', 'x'.repeat(5000)), event('synced', {}, '2')];
+  await assert.rejects(connect(t, [node]).mirror('', { maxBytes: 5000 }), /maxBytes/);
+});

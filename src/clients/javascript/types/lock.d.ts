@@ -1,0 +1,34 @@
+/** An acquired lock, whose lease is renewed until it is closed or lost. */
+export class FencedLock {
+    /** @param {Transport} transport @param {import('./queues.js').Queues} waiters @param {string} name @param {LockOptions} options */
+    static acquire(transport: Transport, waiters: import("./queues.js").Queues, name: string, options: LockOptions): Promise<FencedLock>;
+    /** @param {Transport} transport @param {string} name @param {LockOptions} options */
+    constructor(transport: Transport, name: string, { lease, margin, atLeast, holder }: LockOptions);
+    name: string;
+    /** The fencing token, which is greater than that of every earlier holder. */
+    get token(): bigint;
+    /** Aborts when the lock is lost, with a KvorumError as its reason. */
+    get signal(): AbortSignal;
+    /** Whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+    isHeld(): boolean;
+    /**
+     * Resolves with the reason when the lock is lost, and never after close().
+     * @returns {Promise<string>}
+     */
+    lost(): Promise<string>;
+    /** Releases the lock. A failure is only logged, and the lock then expires. */
+    close(): Promise<void>;
+    /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
+    closeNow(): Promise<void>;
+    [Symbol.asyncDispose](): Promise<void>;
+    #private;
+}
+export type LockOptions = {
+    maxWait?: number;
+    lease?: number;
+    margin?: number;
+    atLeast?: number;
+    holder?: string;
+    signal?: AbortSignal;
+};
+import type { Transport } from './transport.js';

@@ -1,0 +1,281 @@
+"""The retry loop of one call: where and when it makes an attempt. Whether a write may be repeated is up to its Write.
+
+1. A failed attempt is followed by one at the next endpoint. When all have been tried, another round begins after a pause, provided that
+   a write is in doubt or the refusal may pass.
+2. An attempt that is overdue, or whose endpoint turns unhealthy, is hedged: the next one begins while it stays open.
+3. An endpoint is avoided if it refused or delayed a call that another one then served.
+
+Operations on keys always travel as a batch, even alone. No URL library or proxy rewrites a key in a body, and proxies do not repeat a POST.
+"""
+
+import asyncio
+import json
+import secrets
+from contextlib import suppress
+
+from ._endpoints import Endpoint, best
+from ._errors import Json, KvorumError, RejectedError, UnavailableError, UnknownOutcomeError, closed, failure_of, is_problem, proxy_failure
+from ._operations import Operation, to_json
+from ._queues import Turn
+from ._time import backoff, now
+from ._transport import FASTEST_UPLOAD, Broken, Exchange, Transport, cancel
+from ._writes import MAX_REFUSED_IDS, REFUSED_ID, Write
+
+_MAX_OPEN_ATTEMPTS = 3
+_MAX_UNKNOWN_OUTCOMES = 5
+_SLOWEST_UPLOAD = 16_000  # bytes a second
+_BATCH_HEADERS = {"Content-Type": "application/x-ndjson", "Accept": "application/x-ndjson", "X-Kvorum-Buffer": "true"}
+
+
+class Request:
+    """An operation on a key, or the path of a list's page."""
+
+    def __init__(self, transport: Transport, what: Operation | str) -> None:
+        self.what = what
+        self.write = None
+        if isinstance(what, Operation) and what._op != "get":
+            self.write = Write(transport.ids, what.key, what._plain, transport.retry_writes)
+        self.result: Json | KvorumError | None = None
+
+    def line(self, attempt: Exchange, window: float) -> bytes:
+        assert isinstance(self.what, Operation)
+        fields = self.write.begin(attempt, window) if self.write else None
+        return (self.what._line[:-1] + b"," + to_json(fields)[1:] if fields else self.what._line) + b"\n"
+
+    def judge(self, attempt: Exchange, result: Json | KvorumError) -> None:
+        if not self.write:
+            final = not isinstance(result, UnavailableError)
+        elif isinstance(result, KvorumError):
+            final = self.write.failed(attempt, result)
+        else:
+            final = self.write.succeeded(attempt, result["timestamp"])
+        if final:
+            self.end(result)
+
+    def end(self, result: Json | KvorumError) -> None:
+        if self.write and self.write.in_doubt() and isinstance(result, KvorumError):
+            problem = result.problem if isinstance(result, UnknownOutcomeError) and result.code else {"requestId": result.request_id}
+            result = UnknownOutcomeError(f"The write was sent and may or may not have been applied. {result}", problem)
+        self.result = result
+        if self.write:
+            self.write.end()
+
+    def read(self, document: Json) -> Json | KvorumError:
+        if is_problem(document):
+            return failure_of(document, self.write is not None)
+        if isinstance(self.what, Operation) and document["key"] != self.what.key:
+            raise ValueError("the response is about another key")
+        if isinstance(self.what, str) and not isinstance(document["keys"], list):
+            raise ValueError("the response is not a page")
+        return document
+
+
+class Call:
+    """An urgent call does not wait for one of the client's connections."""
+
+    def __init__(self, transport: Transport, what: list[Operation] | list[str], timeout: float, urgent: bool = False) -> None:
+        transport.check_loop()
+        self._transport, self._timeout, self._urgent = transport, timeout, urgent
+        self._deadline = now() + timeout
+        self._requests = [Request(transport, each) for each in what]
+        self._size = sum(len(each._line) for each in what if isinstance(each, Operation))
+        self._slot: Turn | None = None
+        self._headers = {"X-Request-Id": secrets.token_hex(8)}
+        self._untried = list(transport.endpoints)
+        self._open: dict[Exchange, asyncio.Task[KvorumError | None]] = {}
+        self._blamed: set[Endpoint] = set()
+        self._troubles: dict[str, str] = {}
+        self._refusal: Json = {"requestId": self._headers["X-Request-Id"]}
+        self._rounds = self._hedges = self._resends = self._unknown_outcomes = 0
+        self._retry_until = 0.0
+        self._driver: asyncio.Task[None]
+
+    async def run(self) -> list[Json | KvorumError]:
+        """The result of each request. Only a cancellation is raised."""
+        transport, failure = self._transport, None
+        self._driver = transport.spawn(self._drive(transport.closed, len(transport.calls)))
+        transport.calls.add(self._driver)
+        try:
+            await asyncio.wait([self._driver], timeout=self._timeout)
+            if self._driver.done() and not self._driver.cancelled():
+                self._driver.result()
+        except KvorumError as refusal:
+            failure = refusal
+        finally:
+            self._driver.cancel()
+            transport.calls.discard(self._driver)
+            for attempt in list(self._open):
+                self._abort(attempt)
+            for request in self._pending():
+                request.end(failure or self._summary())
+            self._free_slot()
+        return [request.result for request in self._requests if request.result is not None]
+
+    def _pending(self) -> list[Request]:
+        return [request for request in self._requests if request.result is None]
+
+    def _writes(self) -> list[Write]:
+        return [request.write for request in self._pending() if request.write]
+
+    def _free_slot(self) -> None:
+        if self._slot:
+            self._transport.slots.leave("", self, self._slot)
+
+    def _summary(self) -> KvorumError:
+        troubles = "; ".join(f"{url}: {trouble}" for url, trouble in self._troubles.items())
+        unsent = f"The request was not sent: it waited too long for its token, or for earlier calls (timeout: {self._timeout} s)"
+        return UnavailableError(f"No node could handle the request. {troubles}" if troubles else unsent, self._refusal)
+
+    async def _drive(self, was_closed: bool, calls_ahead: int) -> None:
+        transport = self._transport
+        if was_closed:
+            raise closed()
+        if not self._urgent and calls_ahead >= transport.connections + transport.wait_queue:
+            raise UnavailableError("The request was not sent, because too many calls are waiting. Use batch(), or increase wait_queue")
+        transport.called()
+        for write in self._writes():
+            await asyncio.shield(write.turn.ready)
+        if not self._urgent:
+            self._slot = transport.slots.join("", self)
+            await asyncio.shield(self._slot.ready)
+        self._headers |= await transport.token.headers()
+        # An attempt that the deadline cuts off would turn a definite failure into an unknown outcome.
+        target = best(self._untried) if self._deadline - now() > min(0.5, self._timeout / 4) else None
+        while target:
+            if delay := max((write.delay() for write in self._writes()), default=0):
+                await asyncio.sleep(delay)
+            if len(self._open) == _MAX_OPEN_ATTEMPTS:
+                self._abort(next(iter(self._open)))
+            self._untried = [endpoint for endpoint in self._untried if endpoint is not target]
+            attempt = Exchange(transport, target)
+            task = self._open[attempt] = transport.spawn(self._attempt(attempt))
+            target = await self._hedge(attempt, task) or await self._retry(attempt, task.result())
+
+    def _abort(self, attempt: Exchange) -> None:
+        attempt.aborted = True
+        cancel(self._open.pop(attempt))
+        self._troubles.setdefault(attempt.endpoint.url, "no response in time")
+        if not attempt.sent:
+            for write in self._writes():
+                write.refused(attempt)
+
+    async def _hedge(self, attempt: Exchange, task: asyncio.Task[KvorumError | None]) -> Endpoint | None:
+        """Waits for the attempt. Returns None once it has ended, or else the endpoint at which to make another."""
+        transport, endpoint = self._transport, attempt.endpoint
+        overdue = 2.5 * endpoint.patience() * (1 << self._hedges) + self._size / _SLOWEST_UPLOAD
+        while (await asyncio.wait([task], timeout=0.05))[1]:
+            quiet = now() - attempt.active_at
+            if quiet < endpoint.patience() / 2:
+                continue
+            transport.suspect(endpoint, 0.25)
+            if attempt.sent and not all(write.can_repeat() for write in self._writes()):
+                if endpoint.silent:
+                    self._free_slot()
+                continue
+            target = best(self._untried or transport.endpoints)
+            if target.rank() >= endpoint.rank() or not (self._untried or endpoint.silent):
+                # A hedge supersedes a plain write's attempt, so it needs the time to take much longer.
+                if quiet < overdue or self._deadline - now() < self._timeout / 2 or not transport.may_retry():
+                    continue
+                self._hedges += 1
+                # A second attempt at the same endpoint helps against a dead connection, and behind a load balancer.
+                target = endpoint if target.rank() > endpoint.rank() else target
+            self._blamed.add(endpoint)
+            if not attempt.sent:
+                self._abort(attempt)
+            return target
+        return None
+
+    async def _retry(self, attempt: Exchange, failure: KvorumError | None) -> Endpoint | None:
+        """The endpoint of the attempt that follows a failed one, or None to give up."""
+        if not failure:
+            return None
+        if failure.code in REFUSED_ID and self._resends <= MAX_REFUSED_IDS:
+            self._resends += 1
+            return attempt.endpoint
+        self._blamed.add(attempt.endpoint)
+        self._unknown_outcomes += isinstance(failure, UnknownOutcomeError)
+        must_go_on = bool(self._open) or any(write.in_doubt() for write in self._writes())
+        if self._unknown_outcomes == _MAX_UNKNOWN_OUTCOMES:
+            return None
+        if failure.code in ("overloaded", "disk_full", "memory_full"):
+            if not must_go_on and not self._transport.may_retry():
+                return None
+        elif failure.code in ("not_ready", "voters_unavailable") or (failure.status == 503 and not self._size):
+            self._retry_until = self._deadline
+        elif attempt.sent:
+            self._retry_until = self._retry_until or now() + 1
+        if not self._untried:
+            pause = backoff(self._rounds, 0.04, 0.4)
+            if not must_go_on and now() + pause > min(self._retry_until, self._deadline - attempt.endpoint.patience()):
+                return None
+            await asyncio.sleep(pause)
+            self._rounds, self._untried = self._rounds + 1, list(self._transport.endpoints)
+        return best(self._untried)
+
+    async def _attempt(self, attempt: Exchange) -> KvorumError | None:
+        """Makes the attempt, and ends the requests that it decides. Returns why others are still pending."""
+        requests, endpoint = self._pending(), attempt.endpoint
+        results: list[Json | KvorumError]
+        try:
+            await self._probe_first(endpoint)
+            requests = self._pending()
+            results = await self._send(attempt, requests)
+        except (Broken, RejectedError) as broken:
+            endpoint.avoid()
+            refusal = broken if isinstance(broken, RejectedError) else UnavailableError(str(broken))
+            results = [UnknownOutcomeError(str(broken)) if request.write and attempt.sent else refusal for request in requests]
+        if attempt.aborted:
+            return None
+        del self._open[attempt]
+        failure = None
+        for request, result in zip(requests, results, strict=True):
+            if request.result is None:
+                request.judge(attempt, result)
+            if request.result is None and isinstance(result, KvorumError) and (not failure or failure.code in REFUSED_ID):
+                failure = result
+        if failure:
+            self._troubles[endpoint.url] = str(failure)
+            if isinstance(failure, UnavailableError) and is_problem(failure.problem):
+                self._refusal = failure.problem
+        elif not self._pending():
+            for other in self._blamed - {endpoint}:
+                other.avoid()
+            self._driver.cancel()
+        return failure
+
+    async def _probe_first(self, endpoint: Endpoint) -> None:
+        """A write needs the cluster's time, and would have an unknown outcome at a frozen node."""
+        lacks_time = not self._transport.ids.knows_time and (endpoint.says_sick or now() - endpoint.heard_at > 5)
+        if endpoint.silent or (lacks_time and self._writes()):
+            await self._transport.probe(endpoint)
+            if endpoint.says_sick and any(other.rank() < endpoint.rank() for other in self._untried):
+                raise Broken("the node is unhealthy")
+
+    async def _send(self, attempt: Exchange, requests: list[Request]) -> list[Json | KvorumError]:
+        transport, endpoint, sent_at = self._transport, attempt.endpoint, now()
+        if attempt.aborted:
+            raise asyncio.CancelledError
+        if isinstance(path := requests[0].what, str):
+            body = await attempt.fetch(path, self._headers)
+        else:
+            # A node chooses the timestamp only when it has the whole value, so the window covers the upload.
+            window = endpoint.patience() + 0.002 * len(requests) + self._size / transport.upload_rate
+            lines = b"".join(request.line(attempt, window) for request in requests)
+            body = await attempt.fetch("/kv", self._headers | _BATCH_HEADERS, lines)
+            self._measure(endpoint, now() - sent_at)
+        with suppress(ValueError, LookupError, TypeError):
+            if attempt.status == 200:
+                documents = [body] if isinstance(path, str) else body.removesuffix(b"\n").split(b"\n")
+                return [request.read(json.loads(document)) for request, document in zip(requests, documents, strict=True)]
+            if is_problem(problem := json.loads(body)):
+                return [request.read(problem) for request in requests]
+        return [proxy_failure(attempt.status, request.write is not None) for request in requests]
+
+    def _measure(self, endpoint: Endpoint, took: float) -> None:
+        if self._size < 4096:
+            endpoint.served(took)
+            return
+        # The time of a prompt response is mostly the node's, so it does not show that the line is slow.
+        floor = self._transport.upload_rate if took < endpoint.patience() else _SLOWEST_UPLOAD
+        self._transport.upload_rate = min(FASTEST_UPLOAD, max(floor, self._size / (2 * took + 0.001)))

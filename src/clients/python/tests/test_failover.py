@@ -1,0 +1,263 @@
+"""Repeats, outcomes and sick nodes, against mock nodes."""
+
+import asyncio
+import threading
+import traceback
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from conftest import LONG, Json, Mock, Step, problem, until
+
+from kvorum import (
+    AsyncKvorum,
+    ConditionFailedError,
+    Kvorum,
+    KvorumError,
+    Operation,
+    RejectedError,
+    UnavailableError,
+    UnknownOutcomeError,
+)
+from kvorum._writes import WriteIds, packed
+
+FULL, QUOTA, FAILED = problem(507, "disk_full"), problem(507, "quota_exceeded"), problem(412, "precondition_failed")
+
+
+def birth(item: Json) -> int:
+    return packed(item["id"].split("-")[0])
+
+
+def window(item: Json) -> list[int]:
+    return [packed(end) for end in item["window"].split("-")]
+
+
+@pytest.mark.parametrize("loss", ["drop", "cut", 502, 200, problem(504, "outcome_unknown")])
+def test_an_add_of_unknown_outcome_is_repeated_with_its_id_by_the_clusters_clock(mock: Mock, loss: Step) -> None:
+    one, two = mock(loss), mock()
+    before = one.millis()
+    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+        assert kv.add("k") == 1
+    first, repeat = one.items[0], two.items[0]
+    assert (first["first"], "first" in repeat, repeat["id"], "window" in first) == (True, False, first["id"], False)
+    assert before - 1 <= birth(first) >> 16 <= one.millis()
+
+
+def test_the_windows_of_a_put_never_overlap_and_the_next_write_is_born_after_them(mock: Mock) -> None:
+    node = mock("drop", "drop", "ok")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        kv.put("k", "old")
+        kv.delete("k")
+    first, second, third, later = node.items[:4]
+    assert window(first)[1] <= window(second)[0] and window(second)[1] <= window(third)[0] < birth(later)
+    assert first["id"] == second["id"] == third["id"]
+
+
+@pytest.mark.parametrize(("script", "error", "code"), [
+    ([QUOTA], RejectedError, "quota_exceeded"),
+    ([FULL], UnavailableError, "disk_full"),
+    ([problem(503, "write_quorum_unavailable")], UnavailableError, "write_quorum_unavailable"),
+    ([FAILED], ConditionFailedError, "precondition_failed"),
+    ([404], UnavailableError, "unavailable"),
+    ([413], RejectedError, "too_large"),
+    ([502], UnknownOutcomeError, "outcome_unknown"),
+    ([408], UnknownOutcomeError, "outcome_unknown"),
+    (["drop", QUOTA], UnknownOutcomeError, "outcome_unknown"),
+    (["drop", problem(403, "forbidden")], UnknownOutcomeError, "outcome_unknown"),
+    (["drop", FULL], UnknownOutcomeError, "outcome_unknown"),
+    (["drop", 404], UnknownOutcomeError, "outcome_unknown"),
+    (["drop", FAILED], ConditionFailedError, "precondition_failed"),
+    ([problem(504, "outcome_unknown", repeatable=False), "ok"], UnknownOutcomeError, "outcome_unknown"),
+])
+def test_not_applied_and_unknown_are_kept_apart(mock: Mock, script: list[Step], error: type[KvorumError], code: str) -> None:
+    node = mock(*script)
+    # A write in doubt is repeated until its deadline.
+    timeout = 1 if script[0] == "drop" and script[1] in (FULL, 404) else LONG
+    with Kvorum(node.url, timeout=timeout) as kv, pytest.raises(KvorumError) as failure:
+        kv.add("k")
+    assert (failure.type, failure.value.code) == (error, code)
+
+
+def test_a_proxys_404_is_no_missing_key(mock: Mock) -> None:
+    with Kvorum(mock(404).url, mock().url, timeout=LONG) as kv:
+        assert kv.get("k") == 1
+
+
+def test_a_write_that_reaches_no_node_is_not_applied(mock: Mock) -> None:
+    node = mock()
+    node.end()
+    with Kvorum(node.url, timeout=LONG) as kv, pytest.raises(UnavailableError, match="no connection"):
+        kv.put("k", 1)
+
+
+@pytest.mark.parametrize(("has_ids", "retry"), [(False, True), (True, False)])
+def test_a_write_without_an_id_is_not_repeated_when_a_pooled_connection_breaks(mock: Mock, has_ids: bool, retry: bool) -> None:
+    one, two = mock("ok", "drop", has_ids=has_ids), mock(has_ids=has_ids)
+    with Kvorum(one.url, two.url, timeout=LONG, retry_writes=retry) as kv:
+        kv.add("k")
+        with pytest.raises(UnknownOutcomeError):
+            kv.add("k")
+    assert ["id" in item for item in one.items + two.items] == [False, False]
+
+
+def test_a_refused_id_is_replaced_and_at_last_left_out(mock: Mock) -> None:
+    node = mock(problem(503, "id_too_old"), problem(400, "clock_skew"), problem(503, "id_too_old"), "ok")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        kv.add("k")
+    assert len({item["id"] for item in node.items[:3]}) == 3 and "id" not in node.items[3]
+
+
+def test_the_refusal_of_a_first_attempt_is_ignored_once_its_twin_was_sent(mock: Mock) -> None:
+    def refuse_late() -> Json:
+        until(lambda: two.items)
+        return problem(404, "not_found")
+
+    def succeed_later() -> str:
+        # A third attempt shows that the call has outlived the refusal.
+        until(lambda: len(one.items + two.items) > 2)
+        return "ok"
+
+    one, two = mock(refuse_late, "ok"), mock(succeed_later)
+    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+        assert kv.take("k") == 1
+
+
+def test_the_late_success_of_an_earlier_attempt_does_not_end_a_put(mock: Mock) -> None:
+    def succeed_late() -> str:
+        until(lambda: two.items)
+        return "ok"
+
+    one, two = mock(succeed_late, QUOTA), mock()
+    two.script = [two.hang, QUOTA]
+    with Kvorum(one.url, two.url, timeout=LONG) as kv, pytest.raises(UnknownOutcomeError):
+        kv.put("k", 1)
+
+
+@pytest.mark.parametrize("fault", ["frozen", "sick"])
+def test_calls_leave_a_node_even_when_no_retry_is_left(mock: Mock, fault: str) -> None:
+    one, two = mock(), mock()
+    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+        kv.get("k")
+        kv._runner().client._transport._retry_budget = 0
+        one.script, one.sick = [one.hang], fault == "sick"
+        if fault == "frozen":
+            one.awake.clear()
+        kv.put("k", 1)
+        kv.put("k", 2)
+    assert [item.get("value") for item in one.items] == [None, 1] and two.items[-1]["value"] == 2
+
+
+def test_no_write_is_sent_to_a_frozen_node(mock: Mock) -> None:
+    node = mock()
+    node.awake.clear()
+    with Kvorum(node.url, timeout=0.3) as kv, pytest.raises(UnavailableError):
+        kv.put("k", 1)
+    assert not node.items
+
+
+def test_an_overload_is_not_multiplied(mock: Mock) -> None:
+    nodes = [mock(problem(503, "overloaded")) for _ in range(3)]
+    with Kvorum([node.url for node in nodes], timeout=LONG) as kv:
+        for _ in range(50):
+            pytest.raises(UnavailableError, kv.get, "k")
+    assert sum(len(node.items) for node in nodes) <= 50 + 10 + 5
+
+
+def test_a_write_after_a_cancelled_one_is_born_after_its_window_and_reports_it_done(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            put = asyncio.create_task(kv.put("k", "old"))
+            await asyncio.to_thread(until, lambda: node.items)
+            put.cancel()
+            await kv.put("k", "new")
+            assert put.cancelled()
+
+    node = mock()
+    node.script = [node.hang, "ok"]
+    asyncio.run(main())
+    old, new = node.items[0], node.items[-1]
+    assert birth(new) >= window(old)[1] and packed(new["done"]) >= birth(old)
+
+
+def test_a_later_put_waits_for_the_repeat_of_an_earlier_one(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(kv.put("k", "old"), kv.put("k", "new"))
+
+    node = mock("drop", "ok")
+    asyncio.run(main())
+    assert [item["value"] for item in node.items] == ["old", "old", "new"]
+
+
+def test_an_add_does_not_report_an_open_one_as_done(mock: Mock) -> None:
+    answered = threading.Event()
+    node = mock(lambda: answered.wait() and "ok")
+    with Kvorum(node.url, timeout=LONG) as kv, ThreadPoolExecutor() as threads:
+        adds = [threads.submit(kv.add, "k") for _ in range(2)]
+        until(lambda: len({item["id"] for item in node.items}) == 2)
+        answered.set()
+        assert [add.result() for add in adds] == [1, 1]
+    assert max(packed(item["done"]) for item in node.items[:2]) < min(map(birth, node.items))
+
+
+def test_a_batch_repeats_its_writes_with_their_ids_and_keeps_the_order_of_a_key(mock: Mock) -> None:
+    node = mock("drop", "ok")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        assert all(outcome.succeeded for outcome in kv.batch([Operation.add("a", 1), Operation.add("a", 2), Operation.add("b", 3)]))
+    assert [item["add"] for item in node.items] == ["1", "3", "1", "3", "2"]
+    assert [item["id"] for item in node.items[:2]] == [item["id"] for item in node.items[2:4]]
+
+
+def test_a_batch_stops_after_a_part_that_no_node_served(mock: Mock) -> None:
+    with Kvorum(mock("drop", has_ids=False).url, timeout=LONG) as kv:
+        outcomes = kv.batch(Operation.put(str(number), 1) for number in range(300))
+    assert [type(outcome.failure) for outcome in outcomes] == [UnknownOutcomeError] * 256 + [UnavailableError] * 44
+
+
+def test_waiting_calls_and_responses_have_limits(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(mock().url, timeout=LONG, connections=1, wait_queue=1) as kv:
+            gets = [asyncio.create_task(kv.get("k")) for _ in range(3)]
+            results = await asyncio.gather(*gets, return_exceptions=True)
+            assert results[:2] == [1, 1] and "wait_queue" in str(results[2])
+        async with AsyncKvorum(mock().url, timeout=LONG, max_answer_bytes=10) as kv:
+            with pytest.raises(RejectedError, match="max_answer_bytes"):
+                await kv.get("k")
+
+    asyncio.run(main())
+
+
+def test_ids_get_a_new_name_when_the_clusters_clock_is_set_back() -> None:
+    ids = WriteIds()
+    ids.hear(1_800_000_000_000, float("inf"))
+    name, born = ids.name, ids.tick()
+    ids.knows_time = False
+    ids.hear(1_700_000_000_000, float("inf"))
+    assert ids.name != name and ids.tick() < born
+
+
+def test_a_token_file_is_read_again(mock: Mock, tmp_path: Path) -> None:
+    node, file = mock(), tmp_path / "token"
+    file.write_text("old\r\n")
+    with Kvorum(node.url, token_file=file, timeout=LONG) as kv:
+        kv.get("k")
+        file.write_text("new\n")
+        until(lambda: kv.get("k") and node.items[-1]["authorization"] == "Bearer new")
+    assert node.items[0]["authorization"] == "Bearer old"
+
+
+@pytest.mark.parametrize(("address", "token"), [
+    ("{}", "s3cret"), ("{}", "s3cret\nmore"), ("{}", lambda: "s3cret ü"), ("http://me:s3cret@{}", None), ("{}/?token=s3cret", None)])
+def test_no_error_shows_a_token(mock: Mock, address: str, token: str) -> None:
+    with pytest.raises((KvorumError, ValueError)) as failure, Kvorum(address.format(mock(413).url), token=token, timeout=LONG) as kv:
+        kv.put("k", 1)
+    assert "s3cret" not in "".join(traceback.format_exception(failure.value)) + repr(vars(failure.value))
+
+
+def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
+    node = mock(problem(404, "not_found"), "ok")
+    node.script.append(node.hang)
+    with Kvorum(node.url, timeout=2) as kv:
+        lock = kv.lock("report", lease=1, margin=7)
+        assert "not renewed in time" in lock.lost().result(LONG) and not lock.is_held()
+    assert (node.items[1]["ttl"], node.items[1]["ifNoneMatch"], node.items[2]["ifMatch"]) == ("8000ms", "*", "e")

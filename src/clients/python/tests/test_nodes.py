@@ -1,0 +1,259 @@
+"""Against the real nodes that .ci/languages starts."""
+
+import asyncio
+import os
+import signal
+import subprocess
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any
+
+import pytest
+from conftest import LONG, until
+
+from kvorum import (
+    DELETE,
+    AsyncKvorum,
+    ConditionFailedError,
+    Kvorum,
+    LockHeldError,
+    Operation,
+    RejectedError,
+    SiblingsError,
+    UnavailableError,
+)
+
+KEYS = [".", "..", "a/../b", "/", "//x//", "100%", "%2F", "a?b#c", "a+b c", "Grüße 😀", "line\nbreak\u2028", "\0"]
+
+
+def program(code: str, *arguments: str) -> "subprocess.Popen[str]":
+    start = "import os, sys, threading, kvorum\nkv = kvorum.Kvorum(os.environ['TEST_NODES'], timeout=30)\nkey = sys.argv[1]\n"
+    pipe = subprocess.PIPE
+    return subprocess.Popen([sys.executable, "-c", start + code, *arguments], stdin=pipe, stdout=pipe, stderr=pipe, text=True)
+
+
+@pytest.mark.parametrize("value", ["", "Grüße\u2028\n", b"", b"text", bytes(range(256)) * 4096, 2**63, 1.5, True, None, {"a": [1, None]}],
+                         ids=lambda value: repr(value)[:20])
+def test_a_value_comes_back_with_its_type(kv: Kvorum, key: str, value: object) -> None:
+    assert kv.put(key, value).value == value
+    for found in kv.get(key, "missing"), next(kv.entries(key)).value, kv.take(key, "missing"):
+        assert (found, type(found)) == (value, type(value))
+    assert kv.get(key) is None and kv.take(key, "missing") == "missing"
+
+
+@pytest.mark.parametrize("name", KEYS)
+def test_any_key_works(kv: Kvorum, name: str) -> None:
+    kv.delete(name)
+    with kv.watch(name, exact=True) as watch:
+        kv.put(name + "x", "other")
+        kv.put(name, name)
+        change = next(watch)
+    assert change.key == change.value == kv.get(name) == next(kv.keys(name)) == name
+
+
+def test_bad_input_is_refused_before_anything_is_written(kv: Kvorum, key: str) -> None:
+    options: dict[str, Any]
+    for options in {"if_match": None}, {"ifmatch": "x"}, {"ttl": 0}, {"ttl": 1, "keep_ttl": True}, {"expires": datetime(2040, 1, 1)}:
+        pytest.raises((TypeError, ValueError), kv.put, key, 1, **options)
+    pytest.raises(ValueError, kv.put, key, float("nan"))
+    for name in "", "x" * 1025, "\ud800":
+        pytest.raises(RejectedError, kv.put, name, 1)
+    assert kv.get_entry(key, r="all") is None
+
+
+def test_conditions(kv: Kvorum, key: str) -> None:
+    assert kv.put_if_absent(key, 1) and not kv.put_if_absent(key, 2)
+    first = kv.get_entry(key, linearizable=True)
+    assert first and kv.replace(key, first.etag, 3, w=3) and not kv.remove(key, first.etag)
+    with pytest.raises(ConditionFailedError) as failure:
+        kv.put(key, 4, if_match=first.etag)
+    assert kv.get(key) == 3 and kv.remove(key, failure.value.etag)
+    pytest.raises(ConditionFailedError, kv.put, key, 5, if_present=True)
+
+
+def test_expiry(kv: Kvorum, key: str) -> None:
+    end = datetime(2040, 1, 1, tzinfo=timezone(timedelta(hours=2)))
+    assert kv.put(key, 1, expires=end).expires == kv.put(key, 2, keep_ttl=True).expires == end
+    assert kv.expire(key) and (entry := kv.get_entry(key)) and entry.expires is None
+    assert kv.expire(key, ttl=timedelta(milliseconds=100))
+    until(lambda: kv.get(key) is None)
+    assert not kv.expire(key, ttl=60)
+
+
+def test_counters_are_exact_and_bounded(kv: Kvorum, key: str) -> None:
+    assert kv.add(key, 2**63 - 3, ttl=600) == 2**63 - 3 and kv.add(key) == 2**63 - 2
+    with pytest.raises(ConditionFailedError) as failure:
+        kv.add(key, max=2**63 - 2)
+    assert failure.value.value == 2**63 - 2 and failure.value.expires
+    assert pytest.raises(RejectedError, kv.add, key, 2).value.code == "overflow"
+
+
+def test_a_write_beyond_its_quota_is_reported_as_refused(kv: Kvorum) -> None:
+    kv.batch(Operation.put(f"full:{number}", "x") for number in range(30))
+    until(lambda: not kv.batch([Operation.put("full:" + os.urandom(8).hex(), "x", w="all")])[0].succeeded)
+    with pytest.raises(RejectedError, match="quota") as failure:
+        kv.add("full:counter")
+    assert failure.value.code == "quota_exceeded" and failure.value.request_id
+
+
+def test_threads_share_a_client(kv: Kvorum, key: str) -> None:
+    def work(_: int) -> int:
+        caller = threading.get_ident()
+        kv.update(key + "list", lambda items: [*items, threading.get_ident() == caller], default=[])
+        return kv.add(key)
+
+    with ThreadPoolExecutor(8) as threads:
+        assert sorted(threads.map(work, range(40))) == list(range(1, 41))
+    assert kv.get(key + "list") == [True] * 40
+
+
+def test_update_keeps_the_expiry_and_type_and_retries_a_conflict(kv: Kvorum, key: str) -> None:
+    def change(old: bytes) -> bytes:
+        if old == b"a":
+            kv.put(key, b"b", keep_ttl=True, content_type="image/png")
+        return old + b"!"
+
+    end = kv.put(key, b"a", ttl=600).expires
+    assert kv.update(key, change) == b"b!"
+    entry = kv.get_entry(key)
+    assert entry and (entry.value, entry.expires, entry.content_type) == (b"b!", end, "image/png")
+    pytest.raises(TypeError, kv.update, key, lambda old: None)
+    pytest.raises(ZeroDivisionError, kv.update, key, lambda old: 1 / 0)
+    assert kv.update(key, lambda old: old) == b"b!" and kv.get_entry(key) == entry
+    assert kv.update(key, lambda old: DELETE) is None and kv.get(key) is None
+
+
+def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None:
+    names = [f"{key}{number:04}" for number in range(1100)]
+    assert all(outcome.succeeded for outcome in kv.batch(Operation.put(name, name) for name in names))
+    assert list(kv.keys(key)) == names and [entry.value for entry in kv.entries(key, after=names[5])] == names[6:]
+    outcomes = kv.batch([Operation.add(key, 2), Operation.add(names[0]), Operation.take(key), Operation.get(key)])
+    assert [outcome.failure.code if outcome.failure else outcome.entry and outcome.entry.value for outcome in outcomes] == [
+        2, "not_a_number", 2, None]
+
+
+def test_a_watch_resumes_from_an_id_and_ends_when_another_thread_closes_it(kv: Kvorum, key: str) -> None:
+    with kv.watch(key, all_events=True) as watch:
+        since = next(watch).id
+    kv.put(key, 1)
+    watch = kv.watch(key, since=since)
+    assert next(watch).value == 1
+    with ThreadPoolExecutor() as threads:
+        rest = threads.submit(list, watch)
+        watch.close()
+        assert {event.key for event in rest.result(LONG)} <= {key}
+
+
+def test_a_lock_excludes_others_renews_itself_and_tells_of_its_loss(kv: Kvorum, key: str) -> None:
+    with kv.lock(key, lease=3, holder="me") as first:
+        until(lambda: kv.get("lock:" + key)["renewed"])
+        assert first.is_held() and kv.try_lock(key) is None
+        pytest.raises(LockHeldError, kv.lock, key, max_wait=0.05).match("held by me")
+        kv.delete("lock:" + key)
+        assert "no longer exists" in first.lost().result(LONG) and not first.is_held()
+        second = kv.lock(key, at_least=600)
+    assert second.token > first.token and second.is_held() and kv.try_lock(key) is None
+    second.close()
+    pytest.raises(LockHeldError, kv.lock, key, max_wait=0).match("minimum hold time")
+    assert not second.lost().done()
+
+
+def test_a_paused_holder_knows_of_its_loss_at_once(kv: Kvorum, key: str) -> None:
+    code = "lock = kv.lock(key, lease=1, margin=0.1)\nprint(flush=True)\ninput()\nprint(lock.is_held(), lock.lost().result())"
+    with program(code, key) as holder:
+        assert holder.stdout and holder.stdin and holder.stdout.readline()
+        holder.send_signal(signal.SIGSTOP)
+        try:
+            holder.stdin.write("\n")
+            holder.stdin.flush()
+            lock = kv.lock(key, max_wait=LONG)
+        finally:
+            holder.send_signal(signal.SIGCONT)
+        assert holder.communicate(timeout=LONG)[0].startswith("False The lease was not renewed") and lock.is_held()
+
+
+def test_a_forked_child_has_its_own_connections_and_ids_and_not_its_parents_lock(kv: Kvorum, key: str) -> None:
+    code = """
+import warnings; warnings.simplefilter("ignore")
+with kv.lock(key) as lock, kv.mirror(key) as mirror:
+    child = os.fork()
+    sums = [kv.add(key) for _ in range(20)]
+    if not child:
+        sys.exit(lock.is_held() or mirror.is_current())
+    print(os.waitpid(child, 0)[1], lock.is_held(), kv.try_lock(key), kv.get(key))
+"""
+    assert program(code, key).communicate(timeout=LONG) == ("0 True None 40\n", "")
+
+
+def test_an_open_client_neither_keeps_the_process_alive_nor_needs_the_main_thread(key: str) -> None:
+    code = """
+def work():
+    threading.main_thread().join()
+    print(kv.add(key), kv.lock(key).is_held(), kv.mirror(key).is_current())
+kv.get(key)
+threading.Thread(target=work).start()
+"""
+    assert program(code, key).communicate(timeout=LONG) == ("1 True True\n", "")
+
+
+def test_closing_ends_everything(nodes: str, key: str) -> None:
+    with Kvorum(nodes, timeout=LONG) as kv:
+        lock, mirror, watch = kv.lock(key), kv.mirror(key), kv.watch(key)
+    assert "closed" in lock.lost().result(LONG) and mirror.status().has_ended and list(watch) == []
+    assert pytest.raises(RejectedError, kv.get, key).value.code == "closed"
+    lock.close()
+    until(lambda: not any(thread.name.startswith("kvorum") for thread in threading.enumerate()))
+
+
+def test_asyncio(nodes: str, key: str) -> None:
+    async def double(old: int) -> int:
+        return 2 * old
+
+    async def main() -> None:
+        async with AsyncKvorum(nodes, timeout=LONG) as kv:
+            changed: asyncio.Queue[str] = asyncio.Queue()
+            async with kv.mirror(key, on_change=lambda name, _: changed.put(name)) as mirror, kv.lock(key) as lock:
+                assert sorted(await asyncio.gather(*[kv.add(key) for _ in range(100)])) == list(range(1, 101))
+                assert await kv.update(key, double) == 200 and await kv.try_lock(key) is None
+                while mirror.get(key) != 200:
+                    await asyncio.wait_for(changed.get(), LONG)
+            assert not lock.is_held() and [name async for name in kv.keys(key)] == [key]
+            async for event in kv.watch(key, state=True):
+                assert event.value == 200
+                break
+            lock = await kv.lock(key, max_wait=0)
+        assert "closed" in await lock.lost()
+        assert asyncio.all_tasks() == {asyncio.current_task()}
+
+    asyncio.run(main())
+
+
+def test_siblings_are_merged_with_their_context(key: str) -> None:
+    with Kvorum(os.environ["TEST_SIBLINGS"], timeout=LONG) as kv:
+        kv.put(key, "a")
+        kv.put(key, "b")
+        pytest.raises(SiblingsError, kv.get, key)
+        entry = kv.get_entry(key)
+        assert entry and sorted(entry.siblings) == ["a", "b"]
+        kv.put(key, "ab", context=entry.context)
+        assert kv.get(key) == "ab" and pytest.raises(RejectedError, kv.add, key).value.code == "needs_lww"
+
+
+def test_tls_tokens_and_certificates(key: str) -> None:
+    node, files = os.environ["TEST_SECURED"], Path(os.environ["TEST_FILES"])
+    with Kvorum(node, authorities=files / "ca.pem", token_file=files / "token", timeout=LONG) as kv:
+        assert kv.add("app/" + key) == 1 and kv.mirror("app/" + key)["app/" + key] == 1
+        assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "forbidden"
+        assert pytest.raises(RejectedError, kv.watch, key).value.code == "forbidden"
+    certificate = files / "client-shop.pem", files / "client-shop-key.pem"
+    with Kvorum(node, authorities=files / "ca.pem", certificate=certificate, timeout=LONG) as kv:
+        assert kv.add(key) == 1
+    with Kvorum(node, authorities=files / "ca.pem", token="wrong", timeout=LONG) as kv:
+        assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "unauthenticated"
+        assert pytest.raises(RejectedError, kv.mirror, key).value.code == "unauthenticated"
+    with Kvorum("https://" + node, timeout=LONG) as kv:
+        pytest.raises(UnavailableError, kv.put, key, 1).match("certificate")
+    pytest.raises(ValueError, Kvorum, node, authorities=files / "token").match("PEM")

@@ -1,0 +1,77 @@
+"""Event streams, against mock nodes."""
+
+import pytest
+from conftest import LONG, Mock, event, problem, until
+
+from kvorum import Entry, Kvorum, MirrorStatus, RejectedError, UnavailableError
+from kvorum._watch import EventParser
+
+TEXT = "Grüße \u0085 \u2028 \u2029 😀"
+
+
+def put(key: str, value: object = 1) -> bytes:
+    return event("put", {"key": key, "value": value, "etag": f"{key}{value}"})
+
+
+@pytest.mark.parametrize("line_end", [b"\n", b"\r\n", b"\r"])
+def test_events_are_split_only_at_line_ends_wherever_the_stream_is_cut(line_end: bytes) -> None:
+    stream = (b": hello\nretry: 1000\n\n" + event("put", {"value": TEXT}) + event("synced", id="7")).replace(b"\n", line_end)
+    for cut in range(1, len(stream)):
+        parser = EventParser(1000)
+        assert [*parser.add(stream[:cut]), *parser.add(stream[cut:])] == [("put", {"value": TEXT}, None), ("synced", {}, "7")]
+
+
+def test_an_event_has_a_limit() -> None:
+    with pytest.raises(RejectedError, match="max_answer_bytes"):
+        list(EventParser(10).add(b"data: 1234\ndata: 123"))
+
+
+def test_a_watch_resumes_from_its_last_id_after_half_an_event_and_a_proxys_error(mock: Mock) -> None:
+    one, two, three = mock(), mock(), mock()
+    one.send(event("synced", id="7"), event("unknown"), put("a", TEXT), put("half")[:-1], None)
+    two.send(502)
+    three.send(event("delete", {"key": "a"}), event("resync", id="8"), event("synced", id="9"), event("synced", id="10"), put("b"))
+    with Kvorum(one.url, two.url, three.url, timeout=LONG) as kv, kv.watch("a b/") as watch:
+        events = [next(watch) for _ in range(5)]
+    assert [(each.type, each.key, each.value) for each in events] == [
+        ("put", "a", TEXT), ("delete", "a", None), ("resync", None, None), ("synced", None, None), ("put", "b", 1)]
+    assert three.watches == [("/kv?prefix=a%20b%2F&watch=true&values=true", "7")]
+
+
+def test_a_watch_that_cannot_begin_fails(mock: Mock) -> None:
+    node = mock()
+    node.end()
+    with Kvorum(node.url) as kv, pytest.raises(UnavailableError):
+        kv.watch(timeout=0.2)
+
+
+def test_a_mirror_leaves_a_frozen_node_and_drops_the_keys_that_a_resync_does_not_name(mock: Mock) -> None:
+    one, two = mock(), mock()
+    one.send(event("resync", id="1"), put("a"), put("b"), event("synced", id="2"))
+    two.send(event("resync", id="3"), put("a"), put("c"), event("synced", id="4"))
+    changes: list[tuple[str, Entry | None]] = []
+    statuses: list[MirrorStatus] = []
+    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+        mirror = kv.mirror(on_change=lambda key, entry: changes.append((key, entry)), on_status=statuses.append)
+        assert dict(mirror) == {"a": 1, "b": 1} and mirror.is_current()
+        one.awake.clear()
+        until(lambda: len(statuses) == 2)
+    assert [(status.is_current, "unhealthy" in status.reason) for status in statuses] == [(False, True), (True, False)]
+    assert [(key, entry and entry.value) for key, entry in changes] == [("c", 1), ("b", None)]
+    assert dict(mirror.items()) == {"a": 1, "c": 1} and mirror.status().has_ended
+
+
+def test_a_mirror_outlives_a_failing_listener_but_not_an_error_event(mock: Mock) -> None:
+    node = mock()
+    node.send(event("synced", id="1"), put("a"), put("b"), event("error", problem(403, "forbidden")))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        mirror = kv.mirror(on_change=lambda *_: 1 / 0)
+        until(lambda: mirror.status().has_ended)
+    assert list(mirror) == ["a", "b"] and "forbidden" in mirror.status().reason
+
+
+def test_a_mirror_has_a_limit(mock: Mock) -> None:
+    node = mock()
+    node.send(event("resync", id="1"), put("a", "x" * 5000), event("synced", id="2"))
+    with Kvorum(node.url, timeout=LONG) as kv, pytest.raises(RejectedError, match="max_bytes"):
+        kv.mirror(max_bytes=5000)
