@@ -15,8 +15,8 @@ import { packed } from './writes.js';
 /** @import { Transport } from './transport.js' */
 /** @typedef {{ maxWait?: number, lease?: number, margin?: number, atLeast?: number, holder?: string, signal?: AbortSignal }} LockOptions */
 
-const thisProcess = () => (globalThis.process?.pid
-  ? `process ${process.pid}${process.env.HOSTNAME ? ` on ${process.env.HOSTNAME}` : ''}` : 'a web page');
+const thisProcess = ({ pid, env } = globalThis.process ?? {}) =>
+  (pid ? `process ${pid}${env.HOSTNAME ? ` on ${env.HOSTNAME}` : ''}` : 'a web page');
 
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
 export class FencedLock {

@@ -192,7 +192,7 @@ test('ids get a new name when the cluster\'s clock is set back', () => {
 
 test('only integers that a number would round become bigints', () => {
   const text = '[9007199254740991,-9007199254740992,0.1234567890123456,1e+21,"\\" 12345678901234567890",{"12345678901234567890":1}]';
-  assert.deepEqual(parse(text), JSON.parse(text).with(1, -9007199254740992n));
+  assert.deepEqual(parse(text), JSON.parse(text).fill(-9007199254740992n, 1, 2));
   assert.equal(stringify(parse(text)), text);
 });
 
@@ -208,7 +208,8 @@ test('no error shows a token', async (t) => {
   /** @type {[string, (string | (() => string))?][]} */
   const cases = [[url, 's3cret'], [url, 's3cret\nmore'], [url, () => 's3cret ü'], [`http://me:s3cret@${url}`], [`${url}/?token=s3cret`]];
   for (const [address, token] of cases) {
-    await assert.rejects(async () => connect(t, address, { token }).put('k', 1), (error) => !inspect(error, { depth: 9 }).includes('s3cret'));
+    const put = async () => connect(t, address, { token }).put('k', 1);
+    await assert.rejects(put, (error) => !inspect(error, { depth: 9 }).includes('s3cret'));
   }
   assert.doesNotMatch(inspect(connect(t, url, { token: 's3cret' }), { depth: 9, showHidden: true }), /s3cret/);
 });

@@ -38,10 +38,10 @@ export class Write {
      * @param {object} attempt @param {number} window how long a healthy node may take to get to it
      */
     begin(attempt: object, window: number): {
+        window?: string | undefined;
+        first?: true | undefined;
         id: string;
         done: string;
-        first: true | undefined;
-        window: string | undefined;
     } | undefined;
     /** @param {object} attempt */
     refused(attempt: object): void;

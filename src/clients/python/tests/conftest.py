@@ -128,12 +128,12 @@ Mock = Callable[..., MockNode]
 @pytest.fixture
 def mock() -> Iterator[Mock]:
     def start(*script: Step, has_ids: bool = True) -> MockNode:
-        nodes.append(MockNode(*script, has_ids=has_ids))
-        return nodes[-1]
+        started.append(MockNode(*script, has_ids=has_ids))
+        return started[-1]
 
-    nodes: list[MockNode] = []
+    started: list[MockNode] = []
     yield start
-    for node in nodes:
+    for node in started:
         node.end()
 
 

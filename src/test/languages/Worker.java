@@ -1,0 +1,111 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.util.stream.Collectors.joining;
+
+import io.kvorum.api.FencedLock;
+import io.kvorum.api.Kvorum;
+import io.kvorum.api.LockOptions;
+import io.kvorum.api.Mirror;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY}. */
+final class Worker {
+    private final Kvorum kv;
+    private final Path directory;
+    private final Mirror mirror;
+    private final FencedLock own;
+    private volatile boolean stopping;
+    private long number;
+
+    private interface Call {
+        void run() throws Exception;
+    }
+
+    private Worker(Kvorum kv, Path directory) {
+        this.kv = kv;
+        this.directory = directory;
+        this.mirror = kv.mirror("shared/");
+        this.own = kv.lock("java", LockOptions.DEFAULT.lease(Duration.ofSeconds(9)));
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        try (Kvorum kv = Kvorum.connect(arguments[0])) {
+            new Worker(kv, Path.of(arguments[1])).run();
+        }
+    }
+
+    private void run() throws Exception {
+        BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        List<Thread> threads = List.of(
+                new Thread(() -> repeat(this::add, 50)),
+                new Thread(() -> repeat(this::lock, 500)),
+                new Thread(() -> repeat(this::put, 100)));
+        threads.forEach(Thread::start);
+        lines.readLine();
+        stopping = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        System.out.println("stopped");
+        while (lines.readLine() != null) {
+            System.out.println(mirror.asMap().values().stream()
+                    .map(entry -> entry.key() + "=" + entry.text())
+                    .collect(joining(" ", "copy ", "")));
+        }
+    }
+
+    private void repeat(Call call, long pauseMillis) {
+        try {
+            while (!stopping) {
+                call.run();
+                Thread.sleep(pauseMillis);
+            }
+        } catch (Exception failure) {
+            System.out.println("failed " + failure);
+        }
+    }
+
+    private static void report(String kind, long begunNanos, Object result) {
+        System.out.println(kind + " " + (System.nanoTime() - begunNanos) / 1_000_000 + " " + result);
+    }
+
+    private void add() {
+        report("add", System.nanoTime(), kv.add("shared/counter", 1));
+    }
+
+    private void lock() throws Exception {
+        long begun = System.nanoTime();
+        try (FencedLock held = kv.lock("shared")) {
+            report("lock", begun, "");
+            Files.createDirectory(directory.resolve("held"));
+            Files.writeString(directory.resolve("tokens"), held.token() + "\n", CREATE, APPEND);
+            Thread.sleep(5);
+            Files.delete(directory.resolve("held"));
+            if (!held.isHeld() || !own.isHeld()) {
+                throw new IllegalStateException("a lock was lost");
+            }
+            begun = System.nanoTime();
+        }
+        report("release", begun, "");
+    }
+
+    private void put() throws InterruptedException {
+        report("put", System.nanoTime(), kv.put("shared/java", ++number).key());
+        long begun = System.nanoTime();
+        if (kv.get("shared/java", Long.class).orElseThrow() != number) {
+            throw new IllegalStateException("a read missed the last put");
+        }
+        report("get", begun, "");
+        begun = System.nanoTime();
+        while (mirror.get("shared/java", Long.class).orElse(0L) != number) {
+            Thread.sleep(10);
+        }
+        report("mirror", begun, "");
+    }
+}

@@ -1,0 +1,160 @@
+"""Java, Python and JavaScript share one counter, one lock and one mirror, while nodes restart, die, freeze and are cut off.
+
+.ci/languages runs this from the repository's root. Each worker has its client's default settings, and repeats these calls side by side.
+It pauses longest between locks, because waiters of different processes are served in no order.
+
+  add                adds 1 to shared/counter
+  lock, release      of the lock "shared". Under it, the worker creates and removes one directory, and appends its token to a file
+  put, get, mirror   writes the next number to shared/LANGUAGE, reads it, and waits until its mirror of shared/ has it
+
+It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout.
+After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
+"""
+
+import asyncio
+import re
+import shutil
+import sys
+import tempfile
+import zipfile
+from collections import Counter
+from collections.abc import Callable
+from pathlib import Path
+
+from cluster import JAR, JAVA, Cluster
+
+from kvorum import AsyncKvorum
+
+HERE = Path(__file__).parent
+LOGS = Path("target/scenario")
+KINDS = ["add", "lock", "release", "put", "get", "mirror"]
+LONGEST_CALL_MILLIS = 2000
+PATIENCE_SECONDS = 60
+
+# Python and JavaScript prefer the first node, and Java spreads its keys. The others fail too, as the peers of the first.
+FAULTS = [
+    (Cluster.stop, Cluster.start, "node1"),
+    (Cluster.freeze, Cluster.wake, "node1"),
+    (Cluster.cut_off, Cluster.reconnect, "node1"),
+    (Cluster.kill, Cluster.start, "node1"),
+    (Cluster.freeze, Cluster.wake, "node2"),
+    (Cluster.cut_off, Cluster.reconnect, "node3"),
+    (Cluster.kill, Cluster.start, "node2"),
+]
+
+
+class Worker:
+    def __init__(self, language: str, process: asyncio.subprocess.Process) -> None:
+        self.language, self.process = language, process
+        self.calls: Counter[str] = Counter()
+        self.sums: list[int] = []
+        self.slowest = (0, "")
+        self.stopped = False
+        self.copy: dict[str, int] = {}
+        self.reader = asyncio.create_task(self._read())
+
+    async def _read(self) -> None:
+        assert self.process.stdout
+        async for line in self.process.stdout:
+            kind, *words = line.decode().split()
+            if kind == "stopped":
+                self.stopped = True
+            elif kind == "copy":
+                self.copy = {key: int(value) for key, value in (word.split("=") for word in words)}
+            else:
+                assert kind in KINDS, f"{self.language}: {line.decode()}"
+                self.calls[kind] += 1
+                self.slowest = max(self.slowest, (int(words[0]), kind))
+                self.sums += [int(words[1])] if kind == "add" else []
+        raise AssertionError(f"the {self.language} worker has ended")
+
+    def ask(self) -> None:
+        assert self.process.stdin
+        self.process.stdin.write(b"\n")
+
+
+def commands(work: Path) -> dict[str, list[str]]:
+    version = re.findall(r"(?m)^  <version>(.*)</version>", Path("pom.xml").read_text())[0]
+    # The Java client's one dependency.
+    with zipfile.ZipFile(JAR) as jar:
+        jar.extractall(work / "slf4j", [name for name in jar.namelist() if name.startswith("org/slf4j/")])
+    class_path = f"src/modules/client/target/kvorum-client-{version}.jar:{work / 'slf4j'}"
+    return {
+        "java": [*JAVA, "-Dslf4j.internal.verbosity=ERROR", "-cp", class_path, str(HERE / "Worker.java")],
+        "python": [sys.executable, str(HERE / "worker.py")],
+        "javascript": ["node", str(HERE / "worker.mjs")],
+    }
+
+
+async def until(workers: list[Worker], condition: Callable[[Worker], bool]) -> None:
+    """Fails as soon as a worker does."""
+    while not all([condition(worker) for worker in workers]):
+        for ended in (await asyncio.wait([worker.reader for worker in workers], timeout=0.05))[0]:
+            ended.result()
+
+
+async def progress(workers: list[Worker], calls: int) -> None:
+    before = {worker: worker.calls.copy() for worker in workers}
+    await until(workers, lambda worker: all(worker.calls[kind] >= before[worker][kind] + calls for kind in KINDS))
+
+
+async def strike(cluster: Cluster, workers: list[Worker]) -> None:
+    for begin, end, node in FAULTS:
+        for worker in workers:
+            worker.slowest = (0, "")
+        # Each state lasts until every worker has made progress in it.
+        await asyncio.wait_for(begin(cluster, node), PATIENCE_SECONDS)
+        await asyncio.wait_for(progress(workers, 5), PATIENCE_SECONDS)
+        await end(cluster, node)
+        await asyncio.wait_for(cluster.until_whole(), PATIENCE_SECONDS)
+        await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
+        slowest = ", ".join(f"{worker.language} {worker.slowest[0]} ms ({worker.slowest[1]})" for worker in workers)
+        print(f"{begin.__name__} {node}: the slowest calls took {slowest}", flush=True)
+        assert all(worker.slowest[0] <= LONGEST_CALL_MILLIS for worker in workers), f"a call took over {LONGEST_CALL_MILLIS} ms"
+
+
+async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
+    def has_copy(worker: Worker) -> bool:
+        worker.ask()
+        return worker.copy == stored
+
+    for worker in workers:
+        worker.ask()
+    await until(workers, lambda worker: worker.stopped)
+    async with AsyncKvorum(cluster.endpoints) as kv:
+        stored = {entry.key: entry.value async for entry in kv.entries("shared/")}
+    sums = sorted(total for worker in workers for total in worker.sums)
+    assert sums == list(range(1, stored["shared/counter"] + 1)), "an add was lost or counted twice"
+    assert all(stored[f"shared/{worker.language}"] == worker.calls["put"] for worker in workers), "a put was undone"
+    tokens = [int(token) for token in (work / "tokens").read_text().split()]
+    assert tokens == sorted(set(tokens)) and len(tokens) == sum(worker.calls["lock"] for worker in workers), "a token did not rise"
+    await until(workers, has_copy)
+    print(f"{len(sums)} adds counted exactly, {len(tokens)} turns under the lock, and three equal mirrors")
+
+
+async def main(work: Path) -> None:
+    shutil.rmtree(LOGS, ignore_errors=True)
+    LOGS.mkdir(parents=True)
+    cluster, workers = Cluster(work / "data", LOGS), []
+    try:
+        await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
+        for language, command in commands(work).items():
+            pipe = asyncio.subprocess.PIPE
+            process = await asyncio.create_subprocess_exec(*command, cluster.endpoints, work, stdin=pipe, stdout=pipe)
+            workers.append(Worker(language, process))
+            # One at a time, because starting them all would starve the cold nodes of a small machine.
+            await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
+        await strike(cluster, workers)
+        await asyncio.wait_for(judge(cluster, workers, work), PATIENCE_SECONDS)
+    finally:
+        for worker in workers:
+            worker.reader.cancel()
+            if worker.process.returncode is None:
+                worker.process.kill()
+                await worker.process.wait()
+        await cluster.close()
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as directory:
+        asyncio.run(main(Path(directory)))

@@ -1,0 +1,59 @@
+// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY
+
+import assert from 'node:assert/strict';
+import { appendFile, mkdir, rmdir } from 'node:fs/promises';
+import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
+import { Kvorum } from '../../clients/javascript/src/node.js';
+
+const [endpoints, directory] = process.argv.slice(2);
+const kv = new Kvorum(endpoints);
+const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: 9000 })];
+let [stopping, number] = [false, 0];
+
+/** @template T @param {string} kind @param {() => Promise<T>} call */
+async function timed(kind, call) {
+  const begun = performance.now();
+  const result = await call();
+  console.log(`${kind} ${Math.round(performance.now() - begun)} ${kind === 'add' ? result : ''}`);
+  return result;
+}
+
+const add = () => timed('add', () => kv.add('shared/counter'));
+
+async function lock() {
+  const held = await timed('lock', () => kv.lock('shared'));
+  await mkdir(`${directory}/held`);
+  await appendFile(`${directory}/tokens`, `${held.token}\n`);
+  await setTimeout(5);
+  await rmdir(`${directory}/held`);
+  held.signal.throwIfAborted();
+  own.signal.throwIfAborted();
+  await timed('release', () => held.close());
+}
+
+async function put() {
+  await timed('put', () => kv.put('shared/javascript', ++number));
+  assert.equal(await timed('get', () => kv.get('shared/javascript')), number, 'a read missed the last put');
+  await timed('mirror', async () => {
+    while (mirror.get('shared/javascript') !== number) await setTimeout(10);
+  });
+}
+
+/** @param {() => Promise<unknown>} call @param {number} pause */
+async function repeat(call, pause) {
+  try {
+    for (; !stopping; await setTimeout(pause)) await call();
+  } catch (failure) {
+    console.log(`failed ${failure}`);
+  }
+}
+
+const loops = [repeat(add, 50), repeat(lock, 500), repeat(put, 100)];
+const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
+await lines.next();
+stopping = true;
+await Promise.all(loops);
+console.log('stopped');
+while (!(await lines.next()).done) console.log('copy', ...Array.from(mirror, ([key, value]) => `${key}=${value}`));
+await kv.close();

@@ -1,0 +1,75 @@
+"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY"""
+
+import itertools
+import sys
+import threading
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from kvorum import Kvorum
+
+kv, directory = Kvorum(sys.argv[1]), Path(sys.argv[2])
+stopping, printing = threading.Event(), threading.Lock()
+numbers = itertools.count(1)
+
+
+def say(*words: object) -> None:
+    with printing:
+        print(*words, flush=True)
+
+
+def report(kind: str, begun: float, result: object = "") -> None:
+    say(kind, round((time.monotonic() - begun) * 1000), result)
+
+
+def add() -> None:
+    report("add", time.monotonic(), kv.add("shared/counter"))
+
+
+def lock() -> None:
+    begun = time.monotonic()
+    with kv.lock("shared") as held:
+        report("lock", begun)
+        (directory / "held").mkdir()
+        with (directory / "tokens").open("a") as tokens:
+            print(held.token, file=tokens)
+        time.sleep(0.005)
+        (directory / "held").rmdir()
+        assert held.is_held() and own.is_held(), "a lock was lost"
+        begun = time.monotonic()
+    report("release", begun)
+
+
+def put() -> None:
+    number, begun = next(numbers), time.monotonic()
+    kv.put("shared/python", number)
+    report("put", begun)
+    begun = time.monotonic()
+    assert kv.get("shared/python") == number, "a read missed the last put"
+    report("get", begun)
+    begun = time.monotonic()
+    while mirror.get("shared/python") != number:
+        time.sleep(0.01)
+    report("mirror", begun)
+
+
+def repeat(call: Callable[[], None], pause: float) -> None:
+    try:
+        while not stopping.wait(pause):
+            call()
+    except Exception as failure:
+        say("failed", repr(failure))
+
+
+with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=9) as own:
+    threads = [threading.Thread(target=repeat, args=pace) for pace in ((add, 0.05), (lock, 0.5), (put, 0.1))]
+    for thread in threads:
+        thread.start()
+    sys.stdin.readline()
+    stopping.set()
+    for thread in threads:
+        thread.join()
+    say("stopped")
+    for _ in sys.stdin:
+        say("copy", *(f"{key}={value}" for key, value in mirror.items()))
