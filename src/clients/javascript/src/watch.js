@@ -111,6 +111,7 @@ export class Follower {
     checkOptions(options, ['exact', 'state', 'values', 'since', 'timeout', 'signal']);
     if (transport.closed) throw closed();
     if (typeof prefix !== 'string') throw new TypeError(`A prefix must be a string, got ${typeof prefix}`);
+    if (options.exact && !prefix) throw new TypeError('An exact watch needs a key');
     if (options.since !== undefined && !/^[!-~]+$/.test(options.since)) throw new TypeError('since must be the id of an event');
     this.#transport = transport;
     this.#options = { ...options };

@@ -47,6 +47,7 @@ test('bad input is refused before anything is written', async (t) => {
   for (const options of bad) await assert.rejects(kv.put(key, 1, options), /TypeError|RangeError/);
   for (const value of [undefined, NaN, { a: new Map() }]) await assert.rejects(kv.put(key, value), TypeError);
   await assert.rejects(kv.add(key, 2 ** 53), RangeError);
+  await assert.rejects(kv.watch('', { exact: true }), TypeError);
   for (const name of ['', 'x'.repeat(1025), '\uD800']) await assert.rejects(kv.put(name, 1), RejectedError);
   assert.equal(await kv.getEntry(key, { r: 'all' }), undefined);
 });

@@ -211,6 +211,8 @@ class AsyncKvorum:
     async def batch(self, operations: Iterable[Operation], *, timeout: Duration | None = None) -> list[Outcome]:
         """Runs any number of operations, and returns their outcomes in order. It is no transaction, and the timeout is for each part."""
         listed = list(operations)
+        if not all(isinstance(operation, Operation) for operation in listed):
+            raise TypeError("A batch takes operations such as Operation.get(key)")
         outcomes: dict[int, Outcome] = {}
         unsent = None
         for part in _parts(listed):

@@ -98,6 +98,8 @@ class Follower:
         transport.check_loop()
         if transport.closed:
             raise closed()
+        if exact and not prefix:
+            raise ValueError("An exact watch needs a key")
         if since is not None and not re.fullmatch(r"[!-~]+", since):
             raise ValueError("since must be the id of an event")
         self._transport, self._deliver, self._state, self._since = transport, deliver, state, since

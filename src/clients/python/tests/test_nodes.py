@@ -59,6 +59,8 @@ def test_bad_input_is_refused_before_anything_is_written(kv: Kvorum, key: str) -
     for options in {"if_match": None}, {"ifmatch": "x"}, {"ttl": 0}, {"ttl": 1, "keep_ttl": True}, {"expires": datetime(2040, 1, 1)}:
         pytest.raises((TypeError, ValueError), kv.put, key, 1, **options)
     pytest.raises(ValueError, kv.put, key, float("nan"))
+    pytest.raises(ValueError, kv.watch, "", exact=True)
+    pytest.raises(TypeError, kv.batch, [Operation.put(key, 1), key])
     for name in "", "x" * 1025, "\ud800":
         pytest.raises(RejectedError, kv.put, name, 1)
     assert kv.get_entry(key, r="all") is None
