@@ -103,14 +103,15 @@ test('the late success of an earlier attempt does not end a put', async (t) => {
 });
 
 for (const fault of /** @type {const} */ (['frozen', 'sick'])) {
-  test(`calls leave a ${fault} node even when no retry is left`, async (t) => {
-    const [one, two] = [await mock(t, problem(503, 'overloaded')), await mock(t, problem(503, 'overloaded'))];
+  test(`a call leaves a ${fault} node before it is overdue`, async (t) => {
+    const [one, two] = [await mock(t, 'ok', 'hang'), await mock(t)];
     const kv = connect(t, [one, two]);
-    for (let call = 0; call < 10; call++) await assert.rejects(kv.get('k'), UnavailableError);
-    [one.script, two.script, one[fault]] = [['hang'], ['ok'], true];
-    await Promise.all(['a', 'b', 'c'].map((key) => kv.put(key, 1)));
-    await kv.put('k', 2);
-    assert.deepEqual([one, two].map((node) => node.items.some((item) => item.value === 2)), [false, true]);
+    await kv.get('k');
+    one[fault] = true;
+    // So large that a slow line could explain the whole wait.
+    await kv.put('large', 'x'.repeat(600_000));
+    await kv.put('next', 2);
+    assert.deepEqual([one, two].map((node) => node.items.map((item) => item.key)), [['k', 'large'], ['large', 'next']]);
   });
 }
 

@@ -134,17 +134,17 @@ def test_the_late_success_of_an_earlier_attempt_does_not_end_a_put(mock: Mock) -
 
 
 @pytest.mark.parametrize("fault", ["frozen", "sick"])
-def test_calls_leave_a_node_even_when_no_retry_is_left(mock: Mock, fault: str) -> None:
+def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(mock: Mock, fault: str) -> None:
     one, two = mock(), mock()
-    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+    with Kvorum(one.url, two.url, timeout=LONG, connect_timeout=2 * LONG) as kv:
         kv.get("k")
-        kv._runner().client._transport._retry_budget = 0
         one.script, one.sick = [one.hang], fault == "sick"
         if fault == "frozen":
             one.awake.clear()
-        kv.put("k", 1)
-        kv.put("k", 2)
-    assert [item.get("value") for item in one.items] == [None, 1] and two.items[-1]["value"] == 2
+        # So large that a slow line could explain the whole wait.
+        kv.put("large", "x" * 600_000)
+        kv.put("next", 2)
+    assert [[item["key"] for item in node.items] for node in (one, two)] == [["k", "large"], ["large", "next"]]
 
 
 def test_no_write_is_sent_to_a_frozen_node(mock: Mock) -> None:

@@ -194,7 +194,7 @@ def test_an_open_client_neither_keeps_the_process_alive_nor_needs_the_main_threa
     code = """
 def work():
     threading.main_thread().join()
-    print(kv.add(key), kv.lock(key).is_held(), kv.mirror(key).is_current())
+    print(kv.add(key), kv.mirror(key).is_current(), kv.lock(key).is_held())
 kv.get(key)
 threading.Thread(target=work).start()
 """
