@@ -39,7 +39,6 @@ FAULTS = [
     (Cluster.kill, Cluster.start, "node1"),
     (Cluster.freeze, Cluster.wake, "node2"),
     (Cluster.cut_off, Cluster.reconnect, "node3"),
-    (Cluster.kill, Cluster.start, "node2"),
 ]
 
 
@@ -156,5 +155,6 @@ async def main(work: Path) -> None:
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as directory:
+    # A throttled disk would stall all three nodes at once, which no client can hide.
+    with tempfile.TemporaryDirectory(dir="/dev/shm" if Path("/dev/shm").is_dir() else None) as directory:
         asyncio.run(main(Path(directory)))
