@@ -29,7 +29,8 @@ test('a value comes back with its type', async (t) => {
 
 test('any key works', async (t) => {
   const kv = connect(t);
-  for (const key of ['.', '..', 'a/../b', '/', '//x//', '100%', '%2E', 'a?b#c', 'a+b c', 'a\\b', 'Grüße 😀', 'line\nbreak\u2028', '\0']) {
+  const keys = ['.', '..', 'a/../b', '/', '//x//', '100%', '%2E', 'a?b#c', 'a+b c', 'a\\b', 'Grüße 😀', 'line\nbreak\u2028', '\0'];
+  for (const key of keys) {
     await kv.delete(key);
     const watch = await kv.watch(key, { exact: true });
     await kv.put(`${key}x`, 'other');

@@ -7,13 +7,15 @@ import functools
 import os
 import queue
 import selectors
+import ssl
 import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypedDict, TypeVar
 
 from ._client import AsyncKvorum
+from ._credentials import File
 from ._errors import KvorumError, LockHeldError, RejectedError, closed
 from ._lock import AsyncFencedLock, LockOptions
 from ._mirror import Mirror, MirrorOptions
@@ -179,13 +181,18 @@ def _blocking(method: Callable[Concatenate[AsyncKvorum, P], Coroutine[Any, Any, 
     return call
 
 
-def _constructor(create: Callable[P, AsyncKvorum]) -> Callable[Concatenate[Kvorum, P], None]:
-    @functools.wraps(AsyncKvorum.__init__)
-    def __init__(self: Kvorum, /, *args: P.args, **kwargs: P.kwargs) -> None:
-        self._create = functools.partial(create, *args, **kwargs)
-        self._runners = {os.getpid(): _Runner(self._create())}
-
-    return __init__
+class Settings(TypedDict, total=False):
+    timeout: Duration
+    connect_timeout: Duration
+    token: str | Callable[[], str] | None
+    token_file: File | None
+    authorities: File | None
+    certificate: File | tuple[File, File] | None
+    ssl_context: ssl.SSLContext | None
+    connections: int
+    wait_queue: int
+    retry_writes: bool
+    max_answer_bytes: int
 
 
 class Kvorum:
@@ -194,11 +201,11 @@ class Kvorum:
     A str is stored as text, bytes as bytes, and any other value as JSON. Durations are seconds or timedeltas.
     """
 
-    _create: Callable[[], AsyncKvorum]
-    # A child keeps its parent's runner, because collecting that could shut down the sockets that they share.
-    _runners: dict[int, _Runner]
+    def __init__(self, *endpoints: str | Iterable[str], **settings: Unpack[Settings]) -> None:
+        self._create: Callable[[], AsyncKvorum] = lambda: AsyncKvorum(*endpoints, **settings)
+        # A child keeps its parent's runner, because collecting that could shut down the sockets that they share.
+        self._runners = {os.getpid(): _Runner(self._create())}
 
-    __init__ = _constructor(AsyncKvorum)
     get = _blocking(AsyncKvorum.get)
     get_entry = _blocking(AsyncKvorum.get_entry)
     put = _blocking(AsyncKvorum.put)

@@ -9,7 +9,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from conftest import LONG, until
@@ -25,6 +25,12 @@ from kvorum import (
     SiblingsError,
     UnavailableError,
 )
+
+if TYPE_CHECKING:
+    from typing_extensions import assert_type
+
+    # The blocking client's methods are derived, and mypy must not lose their types on the way.
+    assert_type(Kvorum().add("key"), int)
 
 KEYS = [".", "..", "a/../b", "/", "//x//", "100%", "%2F", "a?b#c", "a+b c", "Grüße 😀", "line\nbreak\u2028", "\0"]
 
@@ -60,7 +66,8 @@ def test_bad_input_is_refused_before_anything_is_written(kv: Kvorum, key: str) -
         pytest.raises((TypeError, ValueError), kv.put, key, 1, **options)
     pytest.raises(ValueError, kv.put, key, float("nan"))
     pytest.raises(ValueError, kv.watch, "", exact=True)
-    pytest.raises(TypeError, kv.batch, [Operation.put(key, 1), key])
+    mixed: list[Any] = [Operation.put(key, 1), key]
+    pytest.raises(TypeError, kv.batch, mixed)
     for name in "", "x" * 1025, "\ud800":
         pytest.raises(RejectedError, kv.put, name, 1)
     assert kv.get_entry(key, r="all") is None
