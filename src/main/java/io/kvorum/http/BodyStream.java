@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
@@ -78,9 +79,14 @@ final class BodyStream {
             if (written.succeeded()) {
                 next();
             } else {
-                sent.fail(written.cause());
+                failToSend(written.cause());
             }
         });
+    }
+
+    /** Vert.x reports a closed connection with several types of exception. None of them is a fault of this node. */
+    private void failToSend(Throwable cause) {
+        sent.fail(new IOException(cause));
     }
 
     private void next() {
@@ -90,7 +96,7 @@ final class BodyStream {
                         // This may run inside the flush of the last piece, where Netty ignores another flush. A server
                         // that is shutting down closes the connection right after the end of the body, which would then
                         // be lost.
-                        scheduler.soon(() -> end().onComplete(sent));
+                        scheduler.soon(() -> end().onComplete(sent::complete, this::failToSend));
                     } else {
                         write(piece);
                     }
