@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** Measures one cluster manager from the seat of a member: rates first, and then failed requests beside a sick process. */
 final class Comparison {
-    private static final int RATE_SECONDS = 4;
+    private static final int RATE_SECONDS = 3;
     private static final int FAULT_SECONDS = 15;
     private static final int AFTER_SECONDS = 5;
     private static final int REQUESTS_PER_SECOND = 20;
@@ -92,10 +92,10 @@ final class Comparison {
         return vertx.sharedData().getLock(name).onSuccess(Lock::release);
     }
 
-    /** The first two runs warm the JVMs up. */
+    /** The first run warms the JVMs up. */
     private void rate(String what, int concurrency, IntFunction<Future<?>> call) {
         int done = 0;
-        for (int run = 0; run < 3; run++) {
+        for (int run = 0; run < 2; run++) {
             int before = numbers.get();
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RATE_SECONDS);
             Future<?> all = Future.join(IntStream.range(0, concurrency)

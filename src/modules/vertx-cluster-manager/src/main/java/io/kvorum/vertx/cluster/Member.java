@@ -13,8 +13,11 @@ import java.util.function.Consumer;
 
 /** What the event bus asks of one member. It knows the world only through its ports, and is confined to one event loop. */
 final class Member {
-    /** How long a message may wait for the store before it is routed by what is known. */
+    /** How long a message may wait for the store before it goes to the consumers that are known. */
     private static final long LOOKUP_MILLIS = 1_000;
+
+    /** With none known, the message would be lost, so it waits longer. */
+    private static final long MAX_LOOKUP_MILLIS = 20_000;
 
     private static final long NO_HANDLERS_MILLIS = 2_000;
     private static final int MAX_WITHOUT_HANDLERS = 10_000;
@@ -75,7 +78,12 @@ final class Member {
                     .refresh()
                     .compose(read -> membership.fetchSubscriptions())
                     .onComplete(read -> current.tryComplete());
-            scheduler.after(LOOKUP_MILLIS).onComplete(late -> current.tryComplete());
+            scheduler.after(LOOKUP_MILLIS).onComplete(late -> {
+                if (!index.get(address).isEmpty()) {
+                    current.tryComplete();
+                }
+            });
+            scheduler.after(MAX_LOOKUP_MILLIS).onComplete(late -> current.tryComplete());
         }
         return current.future().map(now -> {
             index.announce();

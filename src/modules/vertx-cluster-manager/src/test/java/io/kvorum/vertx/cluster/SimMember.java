@@ -34,6 +34,7 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
     boolean isCutOff;
     boolean isDead;
     boolean hasFounded;
+    long extraLatency;
 
     private final SimWorld world;
     private long pausedUntil;
@@ -83,7 +84,7 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
     }
 
     private long latency() {
-        return 1 + world.random.nextInt(4);
+        return 1 + world.random.nextInt(4) + extraLatency;
     }
 
     /** A call that fails may have been applied all the same. */

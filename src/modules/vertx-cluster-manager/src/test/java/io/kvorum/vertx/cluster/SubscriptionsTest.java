@@ -28,6 +28,15 @@ class SubscriptionsTest {
     }
 
     @Test
+    void a_slow_lookup_does_not_report_that_there_is_no_consumer() {
+        world.watchesWork = false;
+        cluster.await(consumer.subscribe("orders"));
+        sender.extraLatency = 1_500;
+
+        assertThat(cluster.await(sender.member.subscriptions("orders"))).hasSize(1);
+    }
+
+    @Test
     void lookups_are_answered_during_an_outage() {
         world.unavailable = key -> true;
 
