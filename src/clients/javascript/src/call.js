@@ -15,7 +15,7 @@ import {
 import { parse, randomHex } from './json.js';
 import { Outcome } from './operations.js';
 import { after, backoff, millis, now, onAbort, wait } from './time.js';
-import { Broken, Exchange, FASTEST_UPLOAD } from './transport.js';
+import { Broken, Exchange } from './transport.js';
 import { MAX_REFUSED_IDS, REFUSED_ID, Write } from './writes.js';
 
 /** @import { Endpoint } from './endpoints.js' */
@@ -26,7 +26,10 @@ import { MAX_REFUSED_IDS, REFUSED_ID, Write } from './writes.js';
 
 const MAX_OPEN_ATTEMPTS = 3;
 const MAX_UNKNOWN_OUTCOMES = 5;
-const SLOWEST_UPLOAD = 16; // bytes a millisecond
+const LARGE_BYTES = 4096;
+// In bytes a millisecond. A window expects a fast line, because a failover has to wait for it to close. A hedge expects a slow one,
+// because it would make both uploads late.
+const [FAST_LINE, SLOW_LINE] = [2000, 64];
 const BATCH_HEADERS = { 'Content-Type': 'application/x-ndjson', Accept: 'application/x-ndjson', 'X-Kvorum-Buffer': 'true' };
 
 /**
@@ -57,10 +60,10 @@ class Request {
   /** @type {Json | KvorumError | undefined} */
   result;
 
-  /** @param {Transport} transport @param {Operation | string} what */
-  constructor({ ids, settings }, what) {
+  /** @param {Transport} transport @param {Operation | string} what @param {number} deadline */
+  constructor({ ids, settings }, what, deadline) {
     this.what = what;
-    this.write = typeof what === 'string' || what.op === 'get' ? undefined : new Write(ids, what.key, what.plain, settings.retryWrites);
+    this.write = typeof what === 'string' || what.op === 'get' ? undefined : new Write(ids, what, settings.retryWrites, deadline);
   }
 
   /** @param {Exchange} attempt @param {number} window */
@@ -82,10 +85,10 @@ class Request {
   end(result) {
     this.result = result;
     if (this.write?.inDoubt() && result instanceof KvorumError) {
-      const { code, problem, requestId, message, cause } = result;
+      const { code, problem, requestId, message, cause = result } = result;
       const keepsCode = code === 'aborted' || (code && result instanceof UnknownOutcomeError);
       const detail = `The write was sent and may or may not have been applied. ${message}`;
-      this.result = new UnknownOutcomeError(detail, keepsCode ? problem : { requestId }, cause ? { cause } : undefined);
+      this.result = new UnknownOutcomeError(detail, keepsCode ? problem : { requestId }, { cause });
     }
     this.write?.end();
   }
@@ -99,6 +102,8 @@ class Request {
 }
 
 export class Call {
+  /** Whether a node has sent a result for each request, even if these were failures. */
+  answered = false;
   #transport;
   #timeout;
   #deadline;
@@ -135,7 +140,7 @@ export class Call {
     this.#deadline = now() + timeout;
     this.#signal = signal;
     this.#urgent = urgent;
-    this.#requests = what.map((each) => new Request(transport, each));
+    this.#requests = what.map((each) => new Request(transport, each, this.#deadline));
     this.#size = what.reduce((sum, each) => sum + (typeof each === 'string' ? 0 : each.bytes), 0);
     this.#untried = [...transport.endpoints];
   }
@@ -145,18 +150,15 @@ export class Call {
     // The call itself is the reason that ends the driver, which tells that from an error.
     const end = () => this.#end.abort(this);
     const cleanups = [after(this.#timeout, end), onAbort(this.#signal, end), onAbort(this.#transport.signal, end)];
-    const driver = this.#drive();
-    this.#transport.calls.add(driver);
     /** @type {KvorumError | undefined} */
     let failure;
     try {
-      await driver;
+      await this.#drive();
     } catch (thrown) {
       if (thrown instanceof KvorumError) failure = thrown;
       else if (thrown !== this) throw thrown;
     } finally {
       cleanups.forEach((cleanup) => cleanup());
-      this.#transport.calls.delete(driver);
       this.#open.forEach((attempt) => this.#abort(attempt));
       this.#pending().forEach((request) => request.end(failure ?? this.#summary()));
       this.#freeSlot();
@@ -189,10 +191,7 @@ export class Call {
 
   async #drive() {
     const transport = this.#transport;
-    if (transport.closed) throw closed();
-    if (!this.#urgent && transport.calls.size >= transport.settings.connections + transport.settings.waitQueue) {
-      throw new UnavailableError('The request was not sent, because too many calls are waiting. Use batch(), or increase waitQueue');
-    }
+    if (transport.signal.aborted) throw closed();
     transport.called();
     await this.#wait(Promise.all(this.#writes().map((write) => write.turn.ready)));
     if (!this.#urgent) {
@@ -218,6 +217,14 @@ export class Call {
     }
   }
 
+  /**
+   * The time to allow for the upload, which fetch does not show. The guess leaves time for a repeat, unless the line has just been slower.
+   * @param {number} rate
+   */
+  #uploadTime(rate) {
+    return Math.max(Math.min(this.#size / rate, this.#timeout / 4), this.#size < LARGE_BYTES ? 0 : 2 * this.#transport.lastUpload);
+  }
+
   /** @param {Exchange} attempt */
   #abort(attempt) {
     attempt.abort();
@@ -232,7 +239,7 @@ export class Call {
    */
   async #hedge(attempt, ended) {
     const [transport, { endpoint }] = [this.#transport, attempt];
-    const overdue = 2.5 * endpoint.patience() * 2 ** this.#hedges + this.#size / SLOWEST_UPLOAD;
+    const overdue = 2.5 * endpoint.patience() * 2 ** this.#hedges + this.#uploadTime(SLOW_LINE);
     while (!await this.#wait(ended, 50)) {
       const quiet = now() - attempt.activeAt;
       if (quiet < endpoint.patience() / 2) continue;
@@ -268,7 +275,14 @@ export class Call {
     if (failure instanceof UnknownOutcomeError && ++this.#unknownOutcomes === MAX_UNKNOWN_OUTCOMES) return undefined;
     const mustGoOn = this.#open.size > 0 || this.#writes().some((write) => write.inDoubt());
     if (['overloaded', 'disk_full', 'memory_full'].includes(code)) {
-      if (!mustGoOn && !this.#transport.mayRetry()) return undefined;
+      endpoint.overloadedAt = now();
+      if (!mustGoOn && !this.#transport.mayRetry()) {
+        // Leaving for a node that copes costs no budget. The pause lets the retries that were paid for find out whether there is one.
+        const copes = (/** @type {Endpoint} */ other) => now() - other.overloadedAt > 1000;
+        if (this.#untried.some(copes)) await this.#wait(null, 100);
+        this.#untried = this.#untried.filter(copes);
+        if (!this.#untried.length) return undefined;
+      }
     } else if (['not_ready', 'voters_unavailable'].includes(code) || (status === 503 && !this.#size)) {
       this.#retryUntil = this.#deadline;
     } else if (sent) {
@@ -339,27 +353,20 @@ export class Call {
   async #send(attempt, requests) {
     const [{ endpoint }, { what }, sentAt] = [attempt, requests[0], now()];
     // A node chooses the timestamp only when it has the whole value, so the window covers the upload.
-    const window = endpoint.patience() + 2 * requests.length + this.#size / this.#transport.uploadRate;
+    const window = endpoint.patience() + 2 * requests.length + this.#uploadTime(FAST_LINE);
     if (typeof what === 'string') await attempt.open(what, this.#headers);
     else await attempt.open('/kv', { ...this.#headers, ...BATCH_HEADERS }, requests.map((each) => each.line(attempt, window)).join(''));
-    const body = await attempt.readAll();
-    if (this.#size) this.#measure(endpoint, now() - sentAt);
+    if (this.#size >= LARGE_BYTES) this.#transport.lastUpload = now() - sentAt;
+    const lines = await attempt.readAll(attempt.status === 200 ? requests.length : 1);
+    if (this.#size && this.#size < LARGE_BYTES) endpoint.served(now() - sentAt);
     try {
-      const lines = attempt.status === 200 && this.#size ? body.trimEnd().split('\n') : [body];
-      if (attempt.status === 200 && lines.length === requests.length) return requests.map((each, index) => each.read(parse(lines[index])));
-      const problem = parse(body);
-      if (attempt.status !== 200 && isProblem(problem)) return requests.map((request) => request.read(problem));
+      const problem = attempt.status !== 200 && parse(lines[0]);
+      const results = requests.map((request, index) => request.read(problem || parse(lines[index])));
+      this.answered ||= attempt.status === 200;
+      if (attempt.status === 200 || isProblem(problem)) return results;
     } catch {
       // No node wrote the body, or it was cut off.
     }
     return requests.map((request) => proxyFailure(attempt.status, Boolean(request.write)));
-  }
-
-  /** @param {Endpoint} endpoint @param {number} took */
-  #measure(endpoint, took) {
-    if (this.#size < 4096) return endpoint.served(took);
-    // The time of a prompt response is mostly the node's, so it does not show that the line is slow.
-    const floor = took < endpoint.patience() ? this.#transport.uploadRate : SLOWEST_UPLOAD;
-    this.#transport.uploadRate = Math.min(FASTEST_UPLOAD, Math.max(floor, this.#size / (2 * took)));
   }
 }

@@ -2,7 +2,7 @@
 
 import { Call, run, send, whether } from './call.js';
 import { parseEndpoints } from './endpoints.js';
-import { checkOptions, ConditionFailedError, KvorumError, LockHeldError, UnavailableError, UnknownOutcomeError } from './errors.js';
+import { checkOptions, ConditionFailedError, KvorumError, LockHeldError, RejectedError, UnavailableError } from './errors.js';
 import { stringify } from './json.js';
 import { FencedLock } from './lock.js';
 import { Mirror } from './mirror.js';
@@ -25,7 +25,7 @@ import { Follower, Watch } from './watch.js';
  * @property {number} [connections] how many calls are sent at once
  * @property {number} [waitQueue] how many further calls may wait
  * @property {boolean} [retryWrites] whether writes of unknown outcome are repeated
- * @property {number} [maxAnswerBytes] the largest response or event
+ * @property {number} [maxAnswerBytes] the largest result, page or event
  * @property {(url: string, init: import('./transport.js').FetchOptions) => Promise<Response>} [fetch] it must not repeat requests
  */
 
@@ -35,31 +35,27 @@ export const DELETE = Symbol('kvorum.DELETE');
 // A node runs this many items at once, and the size passes nginx's default limit.
 const MAX_PART_ITEMS = 256;
 const MAX_PART_BYTES = 512 << 10;
+// How long the function of an update may hold up the client's other updates of the key. It doubles, so that a slow one finishes too.
+const FIRST_TURN = 200;
 
 /**
- * Splits a batch into parts that name no key twice, so that a repeat cannot overtake a later operation on its key.
+ * Splits a batch into parts that name no key twice, so that a repeat cannot overtake a later operation on its key. Reads get parts of
+ * their own, so that a large response cannot leave writes unconfirmed.
  * @param {Operation[]} operations
  */
 function* partsOf(operations) {
   let [parts, seen, count, size] = [/** @type {number[][]} */ ([]), new Map(), 0, 0];
-  for (const [index, { key, bytes }] of operations.entries()) {
+  for (const [index, { op, key, bytes }] of operations.entries()) {
     if (count === MAX_PART_ITEMS || size + bytes > MAX_PART_BYTES) {
-      yield* parts;
+      yield* parts.filter(Boolean);
       [parts, seen, count, size] = [[], new Map(), 0, 0];
     }
     [count, size] = [count + 1, size + bytes];
     seen.set(key, (seen.get(key) ?? -1) + 1);
-    (parts[seen.get(key)] ??= []).push(index);
+    (parts[2 * seen.get(key) + Number(op === 'get')] ??= []).push(index);
   }
-  yield* parts;
+  yield* parts.filter(Boolean);
 }
-
-/**
- * Whether each further part of a batch would wait for its timeout, or count as another failed login.
- * @param {Outcome} outcome
- */
-const isHopeless = ({ failure }) =>
-  [401, 429].includes(failure?.status ?? 0) || failure instanceof UnavailableError || failure instanceof UnknownOutcomeError;
 
 /**
  * A client of a Kvorum cluster. It connects lazily. A string is stored as text, a Uint8Array as bytes, and any other value as JSON.
@@ -68,7 +64,6 @@ const isHopeless = ({ failure }) =>
 export class Kvorum {
   #transport;
   #updates = new Queues();
-  #lockWaiters = new Queues();
 
   /** @param {string | string[]} [endpoints] the nodes, such as 'kv1:8080,kv2:8080' @param {Settings} [settings] */
   constructor(endpoints = 'localhost:8080', settings = {}) {
@@ -86,7 +81,8 @@ export class Kvorum {
   async #run(options, operation) {
     if (typeof options !== 'object') throw new TypeError(`Options must be an object, got a ${typeof options}`);
     const { timeout, signal, ...others } = options;
-    return run(this.#transport, operation(others), { timeout, signal });
+    checkOptions({ signal }, ['signal']);
+    return this.#transport.admit(() => run(this.#transport, operation(others), { timeout, signal }));
   }
 
   /**
@@ -178,42 +174,53 @@ export class Kvorum {
    */
   async update(key, change, options = {}) {
     checkOptions(options, [...EXPIRY_OPTIONS, 'timeout', 'signal']);
-    const deadline = now() + millis('timeout', options.timeout ?? this.#transport.settings.timeout);
-    const turn = this.#updates.join(key);
+    return this.#transport.admit(() => this.#update(key, change, options));
+  }
+
+  /** @param {string} key @param {(value: any) => unknown} change @param {ExpiryOptions & CallOptions} options */
+  async #update(key, change, options) {
+    const { timeout = this.#transport.settings.timeout, signal } = options;
+    const deadline = now() + millis('timeout', timeout);
+    let [turn, turnLength] = [this.#updates.join(key), FIRST_TURN];
+    const changeInTime = async (/** @type {unknown} */ value) => {
+      const changed = Promise.resolve(change(value));
+      if (!await wait(changed, Math.min(turnLength, deadline - now()), signal)) turn.leave();
+      if (await wait(changed, deadline - now(), signal)) return changed;
+      throw new UnavailableError(`The update was not applied: its function did not finish within the timeout of ${timeout} ms`);
+    };
     try {
-      if (!await wait(turn.ready, deadline - now(), options.signal)) {
-        throw new UnavailableError('The update was not sent: it timed out behind this client\'s other updates of the key');
-      }
-      for (let attempt = 0; ; attempt++) {
+      for (let attempt = 0; await wait(turn.ready, deadline - now(), signal); attempt++) {
         const pause = backoff(attempt, 4, 200);
         try {
-          // Each request gets the whole timeout, because a write with only the last milliseconds would have an unknown outcome.
-          return await this.#updateOnce(key, change, options);
+          return await this.#updateOnce(key, changeInTime, options);
         } catch (failure) {
           if (!(failure instanceof ConditionFailedError || failure instanceof UnavailableError) || now() + pause > deadline) throw failure;
         }
-        await wait(null, pause, options.signal);
+        await wait(null, pause, signal);
+        if (!turn.members.size) [turn, turnLength] = [this.#updates.join(key), 2 * turnLength];
       }
+      throw new UnavailableError('The update was not applied: it timed out behind this client\'s other updates of the key');
     } finally {
       turn.leave();
     }
   }
 
   /** @param {string} key @param {(value: any) => unknown} change @param {ExpiryOptions & CallOptions} options */
-  async #updateOnce(key, change, options) {
-    const { timeout, signal, ttl, expires, w } = options;
-    const entry = await this.getEntry(key, { linearizable: true, timeout, signal });
+  async #updateOnce(key, change, { timeout, signal, ...expiry }) {
+    // Each request gets the whole timeout, because a write with only the last milliseconds would have an unknown outcome.
+    const call = (/** @type {Operation} */ operation) => run(this.#transport, operation, { timeout, signal });
+    const entry = await call(Operation.get(key, { linearizable: true }));
     // The function may change its argument.
     const stored = entry && stringify(encode(entry.value));
     const value = await change(entry?.value);
     if (value === undefined && entry) throw new TypeError('The function of update() returned nothing. Return the new value, or DELETE');
-    if (value === undefined || value === DELETE) return entry && this.delete(key, { ifMatch: entry.etag, w, timeout, signal });
-    const keepTtl = (ttl ?? expires ?? undefined) === undefined;
+    if (value === undefined || value === DELETE) return entry && call(Operation.delete(key, { ifMatch: entry.etag, w: expiry.w }));
+    const keepTtl = (expiry.ttl ?? expiry.expires ?? undefined) === undefined;
     if (!entry) {
-      await this.put(key, value, { ...options, ifAbsent: true });
+      await call(Operation.put(key, value, { ...expiry, ifAbsent: true }));
     } else if (!keepTtl || stringify(encode(value)) !== stored) {
       const sameKind = [value, entry.value].every((each) => typeof each === 'string') || [value, entry.value].every(ArrayBuffer.isView);
-      await this.put(key, value, { ...options, ifMatch: entry.etag, keepTtl, contentType: sameKind ? entry.contentType : undefined });
+      await call(Operation.put(key, value, { ...expiry, ifMatch: entry.etag, keepTtl, ...sameKind && { contentType: entry.contentType } }));
     }
     return value;
   }
@@ -227,14 +234,21 @@ export class Kvorum {
     checkOptions(options, ['timeout', 'signal']);
     const listed = [...operations];
     if (!listed.every((each) => each instanceof Operation)) throw new TypeError('A batch takes operations such as Operation.get(key)');
+    return this.#transport.admit(() => this.#batch(listed, options));
+  }
+
+  /** @param {Operation[]} listed @param {CallOptions} options */
+  async #batch(listed, options) {
     /** @type {Outcome[]} */
     const outcomes = [];
     let reason = '';
     for (const part of partsOf(listed)) {
-      const results = await new Call(this.#transport, part.map((index) => listed[index]), options).run();
-      part.forEach((index, at) => { outcomes[index] = new Outcome(listed[index], results[at]); });
-      reason = outcomes[part[0]].failure?.message ?? '';
-      if (part.every((index) => isHopeless(outcomes[index]))) break;
+      const call = new Call(this.#transport, part.map((index) => listed[index]), options);
+      (await call.run()).forEach((result, at) => { outcomes[part[at]] = new Outcome(listed[part[at]], result); });
+      const { failure } = outcomes[part[0]];
+      reason = failure?.message ?? '';
+      // Each further part would wait for its timeout, or count as another failed login.
+      if (!call.answered && (!(failure instanceof RejectedError) || [401, 429].includes(failure.status))) break;
     }
     const unsent = new UnavailableError(`The operation was not sent, because earlier ones in its batch failed: ${reason}`);
     return listed.map((operation, index) => outcomes[index] ?? new Outcome(operation, unsent));
@@ -246,7 +260,8 @@ export class Kvorum {
     const path = `/kv?prefix=${encodeURIComponent(prefix)}&limit=1000&values=${values}`;
     let { after } = options;
     do {
-      const page = await send(this.#transport, after ? `${path}&after=${encodeURIComponent(after)}` : path, options);
+      const pagePath = after ? `${path}&after=${encodeURIComponent(after)}` : path;
+      const page = await this.#transport.admit(() => send(this.#transport, pagePath, options));
       if (page instanceof KvorumError) throw page;
       for (const listed of page.keys) yield new Entry(listed);
       after = page.next;
@@ -271,16 +286,23 @@ export class Kvorum {
 
   /**
    * The changes of the keys with this prefix. Iterate over it at once, or await it to know that it has begun.
-   * @param {string} [prefix] @param {WatchOptions} [options] @returns {Promise<Watch> & AsyncIterable<WatchEvent>}
+   * @param {string} [prefix] @param {WatchOptions} [options] @returns {Promise<Watch> & AsyncIterable<WatchEvent> & { close(): void }}
    */
   watch(prefix = '', { allEvents, ...options } = {}) {
+    /** @type {Follower | undefined} */
+    let follower;
     const begun = (async () => {
-      const follower = new Follower(this.#transport, prefix, options);
-      return new Watch(follower, await follower.progress(), { allEvents, ...options });
+      const { signal } = follower = new Follower(this.#transport, prefix, options);
+      const first = await follower.progress().catch((failure) => {
+        // A watch that is closed before it has begun ends as quietly as any other.
+        if (signal.reason !== null || this.#transport.closed) throw failure;
+        return undefined;
+      });
+      return new Watch(follower, first, { allEvents, ...options });
     })();
     // A caller that iterates only later gets the failure then.
     begun.catch(() => {});
-    return Object.assign(begun, { async *[Symbol.asyncIterator]() { yield* await begun; } });
+    return Object.assign(begun, { close: () => follower?.stop(), async *[Symbol.asyncIterator]() { yield* await begun; } });
   }
 
   /**
@@ -296,7 +318,7 @@ export class Kvorum {
    * @param {string} name @param {LockOptions} [options]
    */
   lock(name, options = {}) {
-    return FencedLock.acquire(this.#transport, this.#lockWaiters, name, options);
+    return FencedLock.acquire(this.#transport, name, options);
   }
 
   /**
@@ -323,7 +345,7 @@ export class Kvorum {
     }
   }
 
-  /** Waits for the calls in flight, and ends all watches and mirrors. Open locks are lost, and expire. */
+  /** Waits up to the timeout for running calls, updates and batches, and ends all watches and mirrors. Open locks are left to expire. */
   close() {
     return this.#transport.close();
   }

@@ -10,6 +10,7 @@ export class Endpoint {
   probing = false;
   heardAt = -Infinity;
   probedAt = -Infinity;
+  overloadedAt = -Infinity;
   #avoidedUntil = -Infinity;
   #strikes = 0;
   #usual = 0;

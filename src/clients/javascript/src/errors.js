@@ -99,11 +99,13 @@ export const tooLarge = (what, limit) =>
   new RejectedError(`${what} exceeds the client's limit of ${limit} bytes. Increase maxAnswerBytes`, { code: 'too_large' });
 
 /**
- * A misspelt condition must not become an unconditional write.
- * @param {object} options @param {string[]} known
+ * A misspelt condition must not become an unconditional write. A bad signal must fail before its call joins a queue.
+ * @param {Json} options @param {string[]} known
  */
 export function checkOptions(options, known) {
   if (typeof options !== 'object') throw new TypeError(`Options must be an object, got a ${typeof options}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown) throw new TypeError(`Unknown option "${unknown}"; expected one of: ${known.join(', ')}`);
+  const { signal } = options;
+  if (signal != null && !(signal instanceof AbortSignal)) throw new TypeError('signal must be an AbortSignal, such as controller.signal');
 }

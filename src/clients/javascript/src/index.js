@@ -10,5 +10,15 @@ export { Mirror } from './mirror.js';
 export { Entry, Operation, Outcome } from './operations.js';
 export { Watch } from './watch.js';
 
+/** @typedef {import('./client.js').Settings} Settings */
+/** @typedef {import('./call.js').CallOptions} CallOptions */
+/** @typedef {import('./operations.js').ReadOptions} ReadOptions */
+/** @typedef {import('./operations.js').WriteOptions} WriteOptions */
+/** @typedef {import('./operations.js').ExpiryOptions} ExpiryOptions */
+/** @typedef {import('./operations.js').AddOptions} AddOptions */
+/** @typedef {import('./client.js').ListOptions} ListOptions */
+/** @typedef {import('./lock.js').LockOptions} LockOptions */
+/** @typedef {import('./watch.js').WatchOptions} WatchOptions */
 /** @typedef {import('./watch.js').WatchEvent} WatchEvent */
+/** @typedef {import('./mirror.js').MirrorOptions} MirrorOptions */
 /** @typedef {import('./mirror.js').MirrorStatus} MirrorStatus */

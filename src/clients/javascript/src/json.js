@@ -17,12 +17,15 @@ export function parse(text) {
 /** @param {unknown} document @returns {string} */
 export function stringify(document) {
   let mark = '';
-  const text = JSON.stringify(document, (_, value) => {
+  const text = JSON.stringify(document, function (name, value) {
     if (typeof value === 'bigint') return `${mark ||= randomHex()}${value}`;
-    // JSON.stringify would store these as null or as an empty object.
-    const isLost = typeof value === 'number' ? !Number.isFinite(value) : [Map, Set, Promise].some((type) => value instanceof type);
-    if (isLost) throw new TypeError(`JSON cannot hold ${value}; use finite numbers, arrays and plain objects`);
-    return value;
+    // Without an exponent, this number would come back as a bigint with other digits.
+    if (Number.isInteger(value) && !Number.isSafeInteger(value)) return `${mark ||= randomHex()}${value.toExponential()}`;
+    // JSON.stringify would store null, or an object that is something else. It has already converted a Buffer.
+    const given = ArrayBuffer.isView(this[name]) ? this[name] : value;
+    const kind = typeof given === 'object' ? Object.prototype.toString.call(given).slice(8, -1) : '';
+    if (typeof given === 'number' ? Number.isFinite(given) : ['', 'Object', 'Array', 'Null'].includes(kind)) return value;
+    throw new TypeError(`JSON cannot hold ${kind || given}; use finite numbers, arrays and plain objects, or put a Uint8Array on its own`);
   });
-  return mark ? text.replace(new RegExp(`"${mark}(-?\\d+)"`, 'g'), '$1') : text;
+  return mark ? text.replace(new RegExp(`"${mark}([^"]+)"`, 'g'), '$1') : text;
 }

@@ -12,8 +12,12 @@ import { Operation } from './operations.js';
 import { after, backoff, millis, now, onAbort, wait } from './time.js';
 import { packed } from './writes.js';
 
+/** @import { CallOptions } from './call.js' */
 /** @import { Transport } from './transport.js' */
 /** @typedef {{ maxWait?: number, lease?: number, margin?: number, atLeast?: number, holder?: string, signal?: AbortSignal }} LockOptions */
+
+// A client that has kept a lock busy for a turn pauses, for longer than a waiter of any client takes to poll.
+const [LONGEST_TURN, PAUSE] = [3000, 600];
 
 const thisProcess = ({ pid, env } = globalThis.process ?? {}) =>
   (pid ? `process ${pid}${env.HOSTNAME ? ` on ${env.HOSTNAME}` : ''}` : 'a web page');
@@ -32,6 +36,12 @@ export class FencedLock {
   #etag;
   #endsAt = { monotonic: 0, wall: 0 };
   #keptUntil = 0;
+  /**
+   * Since when the lock has passed from hand to hand within this client.
+   * @type {number | undefined}
+   */
+  #busySince;
+  #turn;
   #mayBeOurs = false;
   #trouble = '';
   /** @type {Promise<void> | undefined} */
@@ -49,26 +59,26 @@ export class FencedLock {
     this.#lease = millis('lease', lease, 1000);
     this.#margin = millis('margin', margin, 0);
     this.#atLeast = millis('atLeast', atLeast, 0);
+    // Only the first of a client's callers holds the lock or asks for it, because many conditional writes of one key defeat each other.
+    this.#turn = transport.lockWaiters.join(name);
   }
 
-  /** @param {Transport} transport @param {import('./queues.js').Queues} waiters @param {string} name @param {LockOptions} options */
-  static async acquire(transport, waiters, name, options) {
+  /** @param {Transport} transport @param {string} name @param {LockOptions} options */
+  static async acquire(transport, name, options) {
     checkOptions(options, ['maxWait', 'lease', 'margin', 'atLeast', 'holder', 'signal']);
-    const lock = new FencedLock(transport, name, options);
     // With atLeast, a caller that waited would run the job a second time.
     const deadline = now() + millis('maxWait', options.maxWait ?? (options.atLeast ? 0 : 10_000), 0);
-    // Only the first of a client's waiters asks the cluster, because many conditional writes of one key defeat each other.
-    const turn = waiters.join(name);
+    const lock = new FencedLock(transport, name, options);
     try {
-      await wait(turn.ready, deadline - now(), options.signal);
+      await wait(lock.#turn.ready, deadline - now(), options.signal);
       await lock.#takeBy(deadline, options.signal);
     } catch (failure) {
       // Otherwise everybody would wait for a lock that nobody uses.
       if (lock.#mayBeOurs) void lock.#free();
+      lock.#turn.leave();
       throw failure;
-    } finally {
-      turn.leave();
     }
+    lock.#busySince ??= now();
     lock.#keptUntil = now() + lock.#atLeast;
     onAbort(lock.#over.signal, onAbort(transport.signal, () => lock.#lose('The lock\'s client was closed')));
     lock.#expireWhenDue();
@@ -106,7 +116,7 @@ export class FencedLock {
   close() {
     this.isHeld();
     this.#over.abort();
-    return this.#release ??= this.#free();
+    return this.#release ??= this.#free().then(() => this.#passOn());
   }
 
   /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
@@ -119,14 +129,22 @@ export class FencedLock {
     return this.close();
   }
 
-  /** @param {Operation} operation @param {AbortSignal} [signal] */
-  #run(operation, signal) {
-    return run(this.#transport, operation, { signal }, this.#token > 0n);
+  /** Other processes would never find the lock free if this client's next caller always got it at once. */
+  #passOn() {
+    if (now() - (this.#busySince ?? now()) >= LONGEST_TURN) return void after(PAUSE, this.#turn.leave, true);
+    const released = this.#transport.releasedLocks.set(this.name, this);
+    after(PAUSE, () => released.get(this.name) === this && released.delete(this.name), true);
+    this.#turn.leave();
   }
 
-  /** @param {AbortSignal} [signal] */
-  #read(signal) {
-    return this.#run(Operation.get(this.#key, { linearizable: true }), signal);
+  /** @param {Operation} operation @param {CallOptions} [options] */
+  #run(operation, options = {}, urgent = this.#token > 0n) {
+    return this.#transport.admit(() => run(this.#transport, operation, options, urgent), urgent);
+  }
+
+  /** @param {CallOptions} [options] */
+  #read(options) {
+    return this.#run(Operation.get(this.#key, { linearizable: true }), options);
   }
 
   /** @param {boolean} renewed */
@@ -140,7 +158,9 @@ export class FencedLock {
 
   /** @param {number} deadline @param {AbortSignal} [signal] */
   async #takeBy(deadline, signal) {
+    const previous = this.#transport.releasedLocks.get(this.name);
     for (let attempt = 0; ; attempt++) {
+      this.#busySince = attempt === 0 && previous ? previous.#busySince : undefined;
       try {
         return await this.#take(signal);
       } catch (failure) {
@@ -154,7 +174,7 @@ export class FencedLock {
 
   /** @param {AbortSignal} [signal] */
   async #take(signal) {
-    const found = await this.#read(signal);
+    const found = await this.#read({ signal });
     if (found && found.value?.id !== this.#id) {
       const state = found.value?.holder ? `is held by ${found.value.holder}` : `is blocked by another kind of value in "${this.#key}"`;
       throw new LockHeldError(`The lock "${this.name}" ${state}${found.value?.released ? ', for its minimum hold time' : ''}`);
@@ -162,7 +182,7 @@ export class FencedLock {
     // If a write of unknown outcome turns out to stand, it is written again: a lease begins only with an acknowledged write.
     const how = { ttl: Math.max(this.#lease + this.#margin, this.#atLeast), ...found ? { ifMatch: found.etag } : { ifAbsent: true } };
     const endsAt = this.#leaseEnd();
-    const written = await this.#run(Operation.put(this.#key, this.#value(false), how), signal).catch((failure) => {
+    const written = await this.#run(Operation.put(this.#key, this.#value(false), how), { signal }).catch((failure) => {
       this.#mayBeOurs ||= failure instanceof UnknownOutcomeError;
       if (failure instanceof ConditionFailedError) throw new LockHeldError(`The lock "${this.name}" was just acquired by another client`);
       throw failure;
@@ -196,14 +216,16 @@ export class FencedLock {
     const endsAt = this.#leaseEnd();
     // Every write covers atLeast, because the holder may die before its release.
     const how = { ifMatch: this.#etag, ttl: Math.max(this.#lease + this.#margin, this.#keptUntil - now()) };
+    // A node that hangs must leave time to ask another one.
+    const options = { timeout: Math.min(this.#lease / 4, 2000), signal: this.#over.signal };
     try {
-      const written = await this.#run(Operation.put(this.#key, this.#value(true), how), this.#over.signal);
+      const written = await this.#run(Operation.put(this.#key, this.#value(true), how), options);
       if (!written?.etag) return this.#lose('The lease expired before the node responded');
       this.#etag = written.etag;
       if (this.isHeld()) [this.#endsAt, this.#trouble] = [endsAt, ''];
     } catch (failure) {
       if (!(failure instanceof ConditionFailedError)) throw failure;
-      const found = await this.#read(this.#over.signal);
+      const found = await this.#read(options);
       // Only a renewal proves that the lock was ours without a break: a late attempt to take it may follow somebody else's turn.
       if (found?.value?.id === this.#id && found.value.renewed) this.#etag = found.etag;
       else this.#lose(found ? 'The lock is now held by another owner' : 'The lock\'s key no longer exists');
@@ -217,6 +239,7 @@ export class FencedLock {
   #lose(reason) {
     if (this.#over.signal.aborted) return;
     this.#over.abort();
+    this.#turn.leave();
     this.#lost.abort(new KvorumError(reason, { code: 'lock_lost' }));
   }
 

@@ -2,10 +2,10 @@
 
 import { checkOptions, RejectedError } from './errors.js';
 import { stringify } from './json.js';
+import { Entry } from './operations.js';
 import { now } from './time.js';
-import { Follower, SILENCE } from './watch.js';
+import { Follower, HEARTBEAT, SILENCE } from './watch.js';
 
-/** @import { Entry } from './operations.js' */
 /**
  * A mirror that is not current has a reason, and catches up by itself unless it has ended.
  * @typedef {{ isCurrent: boolean, hasEnded: boolean, reason: string }} MirrorStatus
@@ -17,6 +17,7 @@ import { Follower, SILENCE } from './watch.js';
  */
 
 const LOADING = 'The keys are being loaded';
+const OVERDUE = `The mirror is over ${SILENCE / 1000} seconds behind. Check for a slow listener`;
 
 const behind = (/** @type {string} */ reason, hasEnded = false) => ({ isCurrent: false, hasEnded, reason });
 
@@ -28,7 +29,7 @@ const sizeOf = ({ key, siblings }) => siblings.reduce(
   (sum, value) => sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8 * stringify(value).length),
   600 + key.length);
 
-/** A read-only map of the keys with a prefix to their values, which a watch keeps current. */
+/** A read-only map of the keys with a prefix to their values, which a watch keeps current. It hands out copies. */
 export class Mirror {
   #follower;
   #options;
@@ -41,7 +42,10 @@ export class Mirror {
    */
   #unnamed = new Set();
   #status = behind(LOADING);
+  /** When the node sent the last synced event, which may then have waited for hours behind slow listeners. */
   #syncedAt = 0;
+  /** When that event was applied, plus the time spent in listeners since. */
+  #idleSince = -Infinity;
   #loaded = false;
 
   /** @param {Follower} follower @param {MirrorOptions} options */
@@ -73,7 +77,9 @@ export class Mirror {
 
   /** @param {string} key */
   getEntry(key) {
-    return this.#entries.get(key)?.entry;
+    const entry = this.#entries.get(key)?.entry;
+    const siblings = entry?.siblings.map((value) => ({ value: typeof value === 'object' ? structuredClone(value) : value }));
+    return entry && new Entry({ ...entry, siblings });
   }
 
   /** @param {string} key */
@@ -87,7 +93,7 @@ export class Mirror {
 
   /** @returns {IterableIterator<[string, any]>} */
   *[Symbol.iterator]() {
-    for (const [key, { entry }] of this.#entries) yield [key, entry.value];
+    for (const key of this.#entries.keys()) yield [key, this.get(key)];
   }
 
   isCurrent() {
@@ -99,8 +105,11 @@ export class Mirror {
     const { aborted, reason } = this.#follower.signal;
     if (aborted) return behind(reason?.message ?? 'The mirror or its client was closed', true);
     // No event reports this if the process was paused, or if a listener holds up the events.
-    const isOverdue = this.#status.isCurrent && now() - this.#syncedAt > SILENCE;
-    return isOverdue ? behind(`The mirror last synchronized over ${SILENCE / 1000} seconds ago. Check for a slow listener`) : this.#status;
+    return this.#status.isCurrent ? this.#statusByAge() : this.#status;
+  }
+
+  #statusByAge() {
+    return now() - this.#syncedAt > SILENCE ? behind(OVERDUE) : { isCurrent: true, hasEnded: false, reason: '' };
   }
 
   /** Ends the watch. The keys remain readable. */
@@ -125,11 +134,14 @@ export class Mirror {
     if (type === 'resync') this.#unnamed = new Set(this.#entries.keys());
     if (type === 'synced') {
       for (const gone of this.#unnamed) await this.#set(gone, undefined);
-      this.#syncedAt = now();
+      // A mirror that was idle for a second has no backlog. Otherwise all time in listeners beyond a heartbeat counts as lag.
+      const idle = now() - this.#idleSince;
+      this.#syncedAt = idle >= 1000 ? now() : Math.min(now(), this.#syncedAt + idle + HEARTBEAT);
+      this.#idleSince = now();
     }
     const wasCurrent = this.#status.isCurrent;
-    this.#status = type === 'synced' ? { isCurrent: true, hasEnded: false, reason: '' } : behind(problem?.message ?? LOADING);
-    if (this.#status.isCurrent !== wasCurrent) await this.#tell(() => this.#options.onStatus?.(this.#status));
+    this.#status = type === 'synced' ? this.#statusByAge() : behind(problem?.message ?? LOADING);
+    if (this.#status.isCurrent !== wasCurrent) await this.#tell(() => this.#options.onStatus?.(this.status()));
   }
 
   /** @param {string} key @param {Entry | undefined} entry */
@@ -146,15 +158,17 @@ export class Mirror {
     }
     if (entry) this.#entries.set(key, { entry, size });
     else this.#entries.delete(key);
-    await this.#tell(() => this.#options.onChange?.(key, entry));
+    await this.#tell(() => this.#options.onChange?.(key, this.getEntry(key)));
   }
 
   /** @param {() => unknown} listener */
   async #tell(listener) {
+    const begun = now();
     try {
       if (this.#loaded) await listener();
     } catch (failure) {
       console.error('kvorum: a mirror\'s listener failed; the mirror is still running.', failure);
     }
+    this.#idleSince += now() - begun;
   }
 }

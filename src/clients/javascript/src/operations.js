@@ -80,13 +80,12 @@ export class Entry {
     this.timestamp = answer.timestamp;
     /** @type {string | undefined} */
     this.context = answer.context;
-  }
-
-  /** The only value, or undefined if a watch did not ask for values. Throws SiblingsError if there are several. */
-  get value() {
-    if (this.siblings.length <= 1) return this.siblings[0];
-    throw new SiblingsError(`The key "${this.key}" has ${this.siblings.length} siblings (conflicting values). Merge the siblings of `
-      + 'getEntry(key), and write the result with the entry\'s context');
+    /** The only value, or undefined if a watch did not ask for values. Reading it throws SiblingsError if there are several. */
+    this.value = this.siblings[0];
+    if (this.siblings.length <= 1) return;
+    const detail = `The key "${this.key}" has ${this.siblings.length} siblings (conflicting values). Merge the siblings of `
+      + 'getEntry(key), and write the result with the entry\'s context';
+    Object.defineProperty(this, 'value', { enumerable: false, get() { throw new SiblingsError(detail); } });
   }
 }
 

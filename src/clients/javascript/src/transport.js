@@ -1,7 +1,7 @@
 // What the calls, watches and locks of one client share: fetch, probes and the cluster's time.
 
 import { Endpoint } from './endpoints.js';
-import { tooLarge } from './errors.js';
+import { closed, tooLarge, UnavailableError } from './errors.js';
 import { Queues } from './queues.js';
 import { after, now, onAbort, wait } from './time.js';
 import { WriteIds } from './writes.js';
@@ -9,18 +9,22 @@ import { WriteIds } from './writes.js';
 /** @import { Token } from './token.js' */
 /** @typedef {{ method: string, headers: Record<string, string>, body?: string, signal: AbortSignal } & RequestInit} FetchOptions */
 
-/** In bytes a millisecond. Uploads are expected to be this fast until one has been slower. */
-export const FASTEST_UPLOAD = 2000;
-
 /** A request got no complete response. */
 export class Broken extends Error {}
 
 export class Transport {
   ids = new WriteIds();
-  /** @type {Set<Promise<unknown>>} */
-  calls = new Set();
+  lockWaiters = new Queues();
+  /**
+   * The locks that were released a moment ago.
+   * @type {Map<string, import('./lock.js').FencedLock>}
+   */
+  releasedLocks = new Map();
   closed = false;
-  uploadRate = FASTEST_UPLOAD;
+  /** How long the last large request waited for its response to begin. */
+  lastUpload = 0;
+  /** @type {Set<Promise<unknown>>} */
+  #running = new Set();
   #retryBudget = 10;
   #end = new AbortController();
   /** Aborts when the client has closed. */
@@ -32,6 +36,20 @@ export class Transport {
     this.settings = settings;
     this.token = token;
     this.slots = new Queues(settings.connections);
+  }
+
+  /**
+   * Runs a call, or all the calls of an update or batch. close() waits for it.
+   * @template T @param {() => Promise<T>} work
+   */
+  async admit(work, urgent = false) {
+    if (this.closed) throw closed();
+    if (!urgent && this.#running.size >= this.settings.connections + this.settings.waitQueue) {
+      throw new UnavailableError('The request was not sent, because too many calls are waiting. Use batch(), or increase waitQueue');
+    }
+    const running = work();
+    this.#running.add(running);
+    return running.finally(() => this.#running.delete(running));
   }
 
   /** Ten calls earn one retry, so that retries cannot multiply an overload. */
@@ -85,7 +103,7 @@ export class Transport {
 
   async close() {
     this.closed = true;
-    await wait(Promise.allSettled(this.calls), this.settings.timeout);
+    await wait(Promise.allSettled(this.#running), this.settings.timeout);
     this.#end.abort();
   }
 }
@@ -158,14 +176,16 @@ export class Exchange {
     return bytes && this.#decoder.decode(bytes, { stream: true });
   }
 
-  async readAll() {
-    const limit = this.#transport.settings.maxAnswerBytes;
-    let body = '';
+  /** The body as at most `count` lines, of which the last has all the rest. The size limit is for each, as a batch can be any size. */
+  async readAll(count = 1) {
+    const [limit, lines] = [this.#transport.settings.maxAnswerBytes, ['']];
     for (let piece = await this.read(); piece !== undefined; piece = await this.read()) {
-      body += piece;
-      if (body.length > limit) throw tooLarge('A response', limit);
+      for (const [index, text] of piece.split('\n').entries()) {
+        if (index > 0 && lines.length < count) lines.push('');
+        if ((lines[lines.length - 1] += text).length > limit) throw tooLarge('A response', limit);
+      }
     }
-    return body;
+    return lines;
   }
 
   /** @template T @param {() => Promise<T>} step */

@@ -24,8 +24,9 @@ import { Broken, Exchange } from './transport.js';
  * @property {KvorumError} [problem]
  */
 
-// A node speaks every 5 seconds.
-export const SILENCE = 15_000;
+/** A node says at least this often whether the watch is current. */
+export const HEARTBEAT = 5000;
+export const SILENCE = 3 * HEARTBEAT;
 // A node may need half a minute to load a large prefix.
 const MAX_STALE_IN_A_ROW = 6;
 
@@ -202,7 +203,7 @@ export class Follower {
       this.#path + (state && !since ? '&state=true' : ''), { ...this.#headers, ...token, ...since && { 'Last-Event-ID': since } }));
     await this.#supervised(exchange, tolerated, opened);
     if (exchange.status !== 200 || !exchange.contentType.startsWith('text/event-stream')) {
-      const body = await this.#supervised(exchange, tolerated, exchange.readAll());
+      const [body] = await this.#supervised(exchange, tolerated, exchange.readAll());
       const problem = exchange.contentType.includes('json') && parse(body);
       throw isProblem(problem) ? failureOf(problem, false) : proxyFailure(exchange.status, false);
     }
@@ -251,17 +252,17 @@ export class Watch {
   #follower;
   #events;
 
-  /** @param {Follower} follower @param {WatchEvent} first @param {WatchOptions} options */
+  /** @param {Follower} follower @param {WatchEvent | undefined} first @param {WatchOptions} options */
   constructor(follower, first, options) {
     this.#follower = follower;
     this.#events = this.#shown(first, options);
   }
 
-  /** @param {WatchEvent} first @param {WatchOptions} options @returns {AsyncGenerator<WatchEvent, undefined>} */
+  /** @param {WatchEvent | undefined} first @param {WatchOptions} options @returns {AsyncGenerator<WatchEvent, undefined>} */
   async *#shown(first, { allEvents, since }) {
     let resyncing = false;
     try {
-      for (let event = /** @type {WatchEvent | undefined} */ (first); event; event = await this.#follower.next()) {
+      for (let event = first; event; event = await this.#follower.next()) {
         // A later resync is always shown, with the synced that ends it, because it stands for deletes that were missed.
         resyncing ||= event.type === 'resync' && (event !== first || since !== undefined);
         if (allEvents || event.key !== undefined || (resyncing && event.type !== 'stale')) yield event;

@@ -5,6 +5,8 @@
 // 3. The windows of a plain write never overlap, and only its latest attempt's success ends it.
 // 4. A write waits for the client's earlier writes to its key, and for the windows that they have left open. So no repeat undoes a later
 //    write. Conditional writes, adds and takes cannot undo each other, and share their turn.
+// 5. Outside Node, fetch may resend a request by itself, and a response then speaks only for the last copy. So no attempt with an id claims
+//    to be the first, and no refusal ends its doubt. Nor does it have a window, because nodes exempt plain repeats from quotas.
 
 import { UnavailableError, UnknownOutcomeError } from './errors.js';
 import { randomHex } from './json.js';
@@ -29,12 +31,15 @@ export function packed(timestamp) {
 
 const text = (/** @type {bigint} */ timestamp) => `${timestamp >> 16n}.${String(timestamp & 0xFFFFn).padStart(5, '0')}`;
 const latest = (/** @type {bigint[]} */ timestamps) => timestamps.reduce((one, other) => (one > other ? one : other), 0n);
+// Bun, Deno and Electron also claim to be Node, but have their own fetch.
+const isNode = ({ versions } = globalThis.process ?? {}) => versions?.node && !(versions.bun || versions.deno || versions.electron);
 
 /** The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock. */
 export class WriteIds {
   knowsTime = false;
   name = '';
   queues = new Queues();
+  fetchResends = !isNode();
   #origin = 0;
   #last = 0n;
 
@@ -64,6 +69,7 @@ export class WriteIds {
 export class Write {
   #ids;
   #plain;
+  #deadline;
   #id = '';
   #birth = 0n;
   #refusedIds;
@@ -75,10 +81,11 @@ export class Write {
    */
   #doubts = new Map();
 
-  /** @param {WriteIds} ids @param {string} key @param {boolean} plain @param {boolean} retry */
-  constructor(ids, key, plain, retry) {
+  /** @param {WriteIds} ids @param {{ key: string, plain: boolean }} operation @param {boolean} retry @param {number} deadline */
+  constructor(ids, { key, plain }, retry, deadline) {
+    this.#deadline = deadline;
     this.#ids = ids;
-    this.#plain = plain;
+    this.#plain = plain && !ids.fetchResends;
     this.#refusedIds = retry ? 0 : MAX_REFUSED_IDS;
     this.turn = ids.queues.join(key, this, !plain);
   }
@@ -103,25 +110,28 @@ export class Write {
    */
   begin(attempt, window) {
     if (!this.canRepeat()) throw new Error('A write without an id is never repeated. Report this bug');
-    const first = !this.inDoubt();
+    const isNew = !this.inDoubt();
     const opens = this.#ids.tick(latest([...this.#doubts.values()]));
-    if (first) {
+    if (isNew) {
       this.#birth = this.#ids.knowsTime && this.#refusedIds < MAX_REFUSED_IDS ? opens : 0n;
       this.#id = this.#birth ? `${text(opens)}-${this.#ids.name}` : '';
     }
-    const length = Math.ceil(Math.max(this.#leastWindow, window * 2 ** Math.min(this.#doubts.size, 2)));
+    const wanted = Math.max(this.#leastWindow, window * 2 ** Math.min(this.#doubts.size, 2));
+    // A window beyond the deadline would only hold up the key's next write.
+    const length = Math.max(1, Math.ceil(Math.min(wanted, this.#deadline - now())));
     const closes = this.#plain && this.#id ? ((opens >> 16n) + BigInt(length)) << 16n : 0n;
     this.#doubts.set(attempt, closes);
     this.#begunAt = now();
     if (!this.#id) return undefined;
     let oldest = this.#birth;
     for (const other of /** @type {Set<Write>} */ (this.turn.members)) if (other.#birth && other.#birth < oldest) oldest = other.#birth;
-    return { id: this.#id, done: text(oldest - 1n), ...first && { first }, ...closes > 0n && { window: `${text(opens)}-${text(closes)}` } };
+    const first = (isNew && !this.#ids.fetchResends) || undefined;
+    return { id: this.#id, done: text(oldest - 1n), first, ...closes > 0n && { window: `${text(opens)}-${text(closes)}` } };
   }
 
   /** @param {object} attempt */
   refused(attempt) {
-    this.#doubts.delete(attempt);
+    if (!(this.#id && this.#ids.fetchResends)) this.#doubts.delete(attempt);
   }
 
   /**

@@ -6,13 +6,30 @@ import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
 import { packed, WriteIds } from '../src/writes.js';
-import { connect, mock, problem, until } from './support.js';
+import { connect, mock, problem, stopClock, until } from './support.js';
 
-/** @import { Json, Step } from './support.js' */
+/** @import { Json, MockNode, Step } from './support.js' */
 
 const [FULL, QUOTA, FAILED] = [problem(507, 'disk_full'), problem(507, 'quota_exceeded'), problem(412, 'precondition_failed')];
+const MISSING = problem(404, 'not_found');
 const birth = (/** @type {Json} */ item) => packed(item.id.split('-')[0]);
 const windowOf = (/** @type {Json} */ item) => item.window.split('-').map(packed);
+const windowLength = (/** @type {Json} */ item) => Number((windowOf(item)[1] >> 16n) - (windowOf(item)[0] >> 16n));
+const puts = (/** @type {number} */ length) => Array.from({ length }, (_, number) => Operation.put(`${number}`, 1));
+
+/**
+ * A client that finds no trace of Node.
+ * @param {import('node:test').TestContext} t @param {MockNode[]} nodes @param {import('kvorum').Settings} [settings]
+ */
+function connectAsBrowser(t, nodes, settings) {
+  const { process } = globalThis;
+  Object.assign(globalThis, { process: undefined });
+  try {
+    return connect(t, nodes, settings);
+  } finally {
+    Object.assign(globalThis, { process });
+  }
+}
 
 for (const loss of ['drop', 'cut', 502, 200, problem(504, 'outcome_unknown')]) {
   test(`an add is repeated with its id, by the cluster's clock, after ${inspect(loss, { depth: -1 })}`, async (t) => {
@@ -59,6 +76,24 @@ for (const [script, { name }, code] of OUTCOMES) {
     await assert.rejects(connect(t, [await mock(t, ...script)]).add('k', 1, { timeout }), { name, code });
   });
 }
+
+for (const refusal of [problem(503, 'not_ready'), problem(503, 'id_too_old'), 404]) {
+  test(`in a browser, which may have resent it, a write keeps its id after ${Object(refusal).code ?? refusal}`, async (t) => {
+    for (const operation of [Operation.add('k'), Operation.put('k', 1)]) {
+      const node = await mock(t, refusal, refusal, 'ok');
+      assert((await connectAsBrowser(t, [node]).batch([operation]))[0].succeeded);
+      const sent = node.items.map(({ id, first, window }) => [id, first, window]);
+      assert.deepEqual(sent, Array(3).fill([node.items[0].id, undefined, undefined]));
+    }
+  });
+}
+
+test('in a browser, only a verdict says that a sent write was not applied', async (t) => {
+  const kv = connectAsBrowser(t, [await mock(t, QUOTA, FAILED)]);
+  const failure = await kv.add('k').catch((thrown) => thrown);
+  assert.deepEqual([failure.name, failure.cause.code], ['UnknownOutcomeError', 'quota_exceeded']);
+  await assert.rejects(kv.add('k'), ConditionFailedError);
+});
 
 test('a proxy\'s 404 is no missing key', async (t) => {
   assert.equal(await connect(t, [await mock(t, 404), await mock(t)]).get('k'), 1);
@@ -125,8 +160,52 @@ test('no write is sent to a frozen node', async (t) => {
 test('an overload is not multiplied', async (t) => {
   const nodes = await Promise.all([1, 2, 3].map(() => mock(t, problem(503, 'overloaded'))));
   const kv = connect(t, nodes);
+  stopClock(t);
   for (let call = 0; call < 50; call++) await assert.rejects(kv.get('k'), UnavailableError);
   assert(nodes.flatMap((node) => node.items).length <= 50 + 10 + 5);
+});
+
+for (const refusal of [FULL, problem(503, 'overloaded')]) {
+  test(`all calls leave two nodes that say ${refusal.code} for one that copes`, async (t) => {
+    const kv = connect(t, [await mock(t, refusal), await mock(t, refusal), await mock(t)]);
+    const results = await Promise.allSettled(Array.from({ length: 32 }, (_, number) => kv.put(`${number}`, 1)));
+    assert.deepEqual(results.filter(({ status }) => status === 'rejected'), []);
+  });
+}
+
+test('one slow request does not use up the time in which a larger put could be repeated', async (t) => {
+  const pass = stopClock(t);
+  const node = await mock(t, () => pass(250) ?? 'ok', 'ok');
+  const kv = connect(t, [node], { timeout: 5000 });
+  await kv.put('small', 'x'.repeat(5000));
+  await kv.put('large', 'x'.repeat(500_000));
+  assert(windowLength(node.items[1]) < 1000);
+});
+
+test('on a slow line, a window covers the upload, but ends at the deadline', async (t) => {
+  const pass = stopClock(t);
+  const node = await mock(t, () => pass(4000) ?? 'ok', 'ok');
+  const kv = connect(t, [node], { timeout: 5000 });
+  for (const key of ['one', 'two']) await kv.put(key, 'x'.repeat(500_000));
+  assert(Math.abs(windowLength(node.items[1]) - 5000) <= 1);
+});
+
+test('a large put on a half-open connection is repeated', async (t) => {
+  const node = await mock(t, 'hang', 'ok');
+  await connect(t, [node], { timeout: 5000 }).put('k', 'x'.repeat(40_000));
+  assert.deepEqual(node.items.map((item) => item.id), Array(2).fill(node.items[0].id));
+});
+
+test('a bad signal is refused, and blocks neither the key nor the client', async (t) => {
+  const kv = connect(t, [await mock(t)]);
+  /** @type {any} */
+  const options = { signal: new AbortController() };
+  const calls = [
+    kv.put('k', 1, options), kv.batch([Operation.put('k', 1)], options), kv.update('k', () => 2, options), kv.keys('', options).next(),
+    kv.lock('k', options), kv.watch('', options), kv.mirror('', options),
+  ];
+  await Promise.all(calls.map((call) => assert.rejects(call, { name: 'TypeError', message: /AbortSignal/ })));
+  await kv.put('k', 1);
 });
 
 test('an abort is unknown only for a write that was sent, and the next write is born after its window', async (t) => {
@@ -169,10 +248,50 @@ test('a batch repeats its writes with their ids, and keeps the order of a key', 
   assert.deepEqual([node.items[0].id, node.items[1].id], [node.items[2].id, node.items[3].id]);
 });
 
+test('a batch goes on after an item of unknown outcome, but not after a part that no node has served', async (t) => {
+  const lost = problem(504, 'outcome_unknown', { repeatable: false });
+  const node = await mock(t, (items) => (items.length === 1 ? lost : 'ok'));
+  const outcomes = await connect(t, [node]).batch([Operation.add('h'), Operation.add('h'), ...puts(1000)]);
+  assert.deepEqual(outcomes.flatMap(({ succeeded }, index) => (succeeded ? [] : index)), [1]);
+  const proxy = await mock(t, 502);
+  await connect(t, [proxy], { retryWrites: false }).batch(puts(1000));
+  assert.equal(proxy.items.length, 256);
+});
+
+test('in a batch, the size limit is for each result', async (t) => {
+  const kv = connect(t, [await mock(t, { value: 'x'.repeat(500) })], { maxAnswerBytes: 1000 });
+  const outcomes = await kv.batch(['a', 'b', 'c'].map((key) => Operation.get(key)));
+  assert.deepEqual(outcomes.map(({ entry }) => entry?.value.length), [500, 500, 500]);
+});
+
+test('a read that is too large does not leave the writes of its batch in doubt', async (t) => {
+  const node = await mock(t, (items) => (items.some(({ op }) => op === 'get') ? { value: 'x'.repeat(1000) } : 'ok'));
+  const outcomes = await connect(t, [node], { maxAnswerBytes: 1000, retryWrites: false }).batch([Operation.get('a'), Operation.add('b')]);
+  assert.deepEqual(outcomes.map(({ failure }) => failure?.code), ['too_large', undefined]);
+});
+
+test('closing waits for updates and batches, and refuses new ones', async (t) => {
+  const kv = connect(t, [await mock(t)]);
+  const [update, batch, closed] = [kv.update('k', (value) => value + 1), kv.batch(puts(300)), kv.close()];
+  await Promise.all([kv.update('k', () => 3), kv.batch(puts(1))].map((late) => assert.rejects(late, { code: 'closed' })));
+  await closed;
+  assert.equal(await Promise.race([update, 'running']), 2);
+  assert((await batch).every((outcome) => outcome.succeeded));
+});
+
+test('an update whose function hangs lets others pass, and ends with its signal or timeout', async (t) => {
+  const [kv, abort, hang] = [connect(t, [await mock(t)]), new AbortController(), () => new Promise(() => {})];
+  const hung = kv.update('k', hang, { signal: abort.signal });
+  assert.equal(await kv.update('k', () => 2, { timeout: 10_000 }), 2);
+  abort.abort();
+  await assert.rejects(hung, { name: 'AbortError' });
+  await assert.rejects(kv.update('k', hang, { timeout: 300 }), UnavailableError);
+});
+
 test('an aborted batch tells which writes were sent', async (t) => {
   const abort = new AbortController();
   const kv = connect(t, [await mock(t, async () => abort.abort())]);
-  const outcomes = await kv.batch(Array.from({ length: 300 }, (_, number) => Operation.put(`${number}`, 1)), { signal: abort.signal });
+  const outcomes = await kv.batch(puts(300), { signal: abort.signal });
   const expected = [...Array(256).fill('UnknownOutcomeError'), ...Array(44).fill('UnavailableError')];
   assert.deepEqual(outcomes.map(({ failure }) => failure?.name), expected);
 });
@@ -195,6 +314,25 @@ test('only integers that a number would round become bigints', () => {
   const text = '[9007199254740991,-9007199254740992,0.1234567890123456,1e+21,"\\" 12345678901234567890",{"12345678901234567890":1}]';
   assert.deepEqual(parse(text), JSON.parse(text).fill(-9007199254740992n, 1, 2));
   assert.equal(stringify(parse(text)), text);
+});
+
+test('a large number stays that number', () => {
+  const numbers = [2 ** 60, -(2 ** 53), 1e300, 2n ** 60n];
+  assert.deepEqual(parse(stringify(numbers)), numbers);
+});
+
+test('a value that JSON would turn into something else is refused', () => {
+  for (const value of [new Blob(['x']), [new ArrayBuffer(1)], { a: new Uint8Array(1) }, { a: Buffer.of(1) }, /x/, new Set(), [NaN]]) {
+    assert.throws(() => Operation.put('k', value), /JSON cannot hold \w+;/);
+  }
+  assert.equal(stringify([new Date(0), Object.create(null), new (class { a = null; })()]), '["1970-01-01T00:00:00.000Z",{},{"a":null}]');
+});
+
+test('a copy of an entry has its value, or else its siblings', async (t) => {
+  const kv = connect(t, [await mock(t, 'ok', { siblings: [{ value: 1 }, { value: 2 }] })]);
+  const [single, several] = [await kv.getEntry('k'), await kv.getEntry('k')];
+  assert.deepEqual([{ ...single }.value, JSON.parse(JSON.stringify(single)).value, { ...several }.siblings], [1, 1, [1, 2]]);
+  assert.throws(() => several?.value, { name: 'SiblingsError' });
 });
 
 test('a token function is asked again, and its failure keeps the previous token', async (t) => {
@@ -221,6 +359,29 @@ test('a lock is lost when its lease cannot be renewed', async (t) => {
   assert.match(await lock.lost(), /not renewed in time/);
   assert(!lock.isHeld() && lock.signal.aborted);
   assert.deepEqual([node.items[1].ttl, node.items[1].ifNoneMatch, node.items[2].ifMatch], ['8000ms', '*', 'e']);
+});
+
+test('a renewal without an id leaves a node that hangs, well within the lease', async (t) => {
+  const node = await mock(t, MISSING, 'ok', 'hang', 'ok');
+  /** @type {import('kvorum').LockOptions} */
+  const options = { lease: 3000 };
+  const lock = await connect(t, [node], { retryWrites: false }).lock('report', options);
+  await until(() => node.items.length > 3 || !lock.isHeld());
+  assert(lock.isHeld());
+});
+
+test('a client that keeps a lock busy pauses after three seconds', async (t) => {
+  const node = await mock(t, ([{ op }]) => (op === 'get' ? MISSING : 'ok'));
+  const [kv, pass, timers] = [connect(t, [node]), stopClock(t), t.mock.method(globalThis, 'setTimeout')];
+  await kv.withLock('report', () => pass(2000));
+  await kv.withLock('report', () => pass(1000));
+  // The timer that ends the pause is run by hand, so that the machine's speed does not matter.
+  const pause = timers.mock.calls.filter(({ arguments: [, delay] }) => delay === 600).at(-1);
+  clearTimeout(pause?.result);
+  await assert.rejects(kv.lock('report', { signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });
+  assert.equal(node.items.length, 6);
+  pause?.arguments[0]();
+  assert((await kv.lock('report', { maxWait: Infinity, signal: AbortSignal.timeout(10_000) })).isHeld());
 });
 
 test('a lock is lost when the machine has slept through its lease', async (t) => {

@@ -17,10 +17,13 @@ const program = (code, key) => spawn(process.execPath, ['--input-type=module', '
   const [kv, key] = [new Kvorum(process.env.TEST_NODES, { timeout: ${LONG} }), '${key}'];
   ${code}`], { stdio: ['pipe', 'pipe', 'inherit'], timeout: LONG });
 
+/** @param {Kvorum} kv */
+const fillQuota = (kv) => until(async () => !(await kv.batch([Operation.put(`full:${newKey()}`, 'x', { w: 'all' })]))[0].succeeded);
+
 test('a value comes back with its type', async (t) => {
   const [kv, key] = [connect(t), newKey()];
   const bytes = [new Uint8Array(), new TextEncoder().encode('text'), Uint8Array.from({ length: 1 << 20 }, (_, at) => at)];
-  for (const value of ['', '\uFEFFGrüße\u2028\n', ...bytes, 2n ** 63n, 1.5, true, null, { a: [-(2n ** 60n), null] }]) {
+  for (const value of ['', '\uFEFFGrüße\u2028\n', ...bytes, 2n ** 63n, 2 ** 60, 1.5, true, null, { a: [-(2n ** 60n), null] }]) {
     const found = [(await kv.put(key, value)).value, await kv.get(key), (await all(kv.entries(key)))[0].value, await kv.take(key)];
     assert.deepEqual(found, Array(4).fill(value));
   }
@@ -84,7 +87,7 @@ test('counters are exact and bounded', async (t) => {
 
 test('a write beyond its quota is reported as refused', async (t) => {
   const kv = connect(t);
-  await until(async () => !(await kv.batch([Operation.put(`full:${newKey()}`, 'x', { w: 'all' })]))[0].succeeded);
+  await fillQuota(kv);
   await assert.rejects(kv.add(`full:${newKey()}`), { name: 'RejectedError', code: 'quota_exceeded', message: /quota/, requestId: /./ });
 });
 
@@ -203,12 +206,14 @@ test('TLS, tokens and certificates', async (t) => {
 
 test('a web page uses the client without a bundler', async (t) => {
   const [kv, key, origin] = [connect(t), newKey(), new URL(setting('TEST_PAGE'))];
+  await fillQuota(kv);
   // The first endpoint is the page's own server, which is no node.
   const page = `<script type="module">
     import { Kvorum } from '/src/index.js';
     const kv = new Kvorum(['${origin}', '${setting('TEST_NODES')}'], { timeout: ${LONG} });
     const watch = await kv.watch('${key}');
     await kv.withLock('${key}', () => kv.add('${key}sum', 2n ** 60n));
+    await kv.put('${key}refusal', await kv.put('full:${key}', 'x').then(() => 'none', (failure) => failure.cause.code));
     await kv.put('${key}seen', (await watch.next()).value.value + 1n);
   </script>`;
   const server = createServer(async ({ url = '' }, response) => {
@@ -225,4 +230,5 @@ test('a web page uses the client without a bundler', async (t) => {
     await rm(profile, { recursive: true, maxRetries: 10 });
   });
   await until(async () => await kv.get(`${key}seen`) === 2n ** 60n + 1n);
+  assert.equal(await kv.get(`${key}refusal`), 'quota_exceeded');
 });

@@ -11,8 +11,8 @@ import { Kvorum } from 'kvorum';
 /** @import { TestContext } from 'node:test' */
 /** @typedef {Record<string, any>} Json */
 /**
- * A node's result for each item; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a function that waits and then yields one of these.
- * @typedef {Json | number | string | (() => Promise<any>)} Step
+ * A node's result for each item; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a function of the items that yields one of these.
+ * @typedef {Json | number | string | ((items: Json[]) => any)} Step
  */
 
 // So long that no deadline decides a test.
@@ -50,6 +50,16 @@ export function connect(t, nodes = setting('TEST_NODES'), settings = {}) {
   const kv = new Kvorum(typeof nodes === 'string' ? nodes : nodes.map((node) => node.url), { timeout: LONG, ...settings });
   t.after(() => kv.close());
   return kv;
+}
+
+/**
+ * Stops the monotonic clock. The result moves it on.
+ * @param {TestContext} t
+ */
+export function stopClock(t) {
+  let time = performance.now();
+  t.mock.method(performance, 'now', () => time);
+  return (/** @type {number} */ millis) => void (time += millis);
 }
 
 /** @param {TestContext} t @param {Step[]} script */
@@ -105,7 +115,7 @@ export class MockNode {
     }
     let step = items.length && this.script.length > 1 ? this.script.shift() : this.script[0];
     if (!items.length) step = 'ok';
-    if (typeof step === 'function') step = await step();
+    if (typeof step === 'function') step = await step(items);
     if (typeof step === 'number') return response.writeHead(step).end('{"code":"not_found","status":404}');
     if (step === 'drop') return response.destroy();
     if (step === 'hang') return;

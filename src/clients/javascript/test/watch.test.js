@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UnavailableError } from 'kvorum';
 import { EventParser } from '../src/watch.js';
-import { all, connect, event, mock, problem, until } from './support.js';
+import { all, connect, event, mock, problem, stopClock, until } from './support.js';
 
 const TEXT = 'Grüße \u0085 \u2028 \u2029 😀';
 const put = (/** @type {string} */ key, /** @type {unknown} */ value = 1) => event('put', { key, value, etag: `${key}${value}` });
@@ -61,6 +61,35 @@ test('a watch ends quietly when it is closed, and with the reason when it is abo
   closed.close();
   abort.abort();
   assert.deepEqual((await ends)[0], []);
+});
+
+test('a watch can be closed before it has begun', async (t) => {
+  const watch = connect(t, [await mock(t)]).watch();
+  watch.close();
+  assert.deepEqual(await all(watch), []);
+});
+
+test('a mirror is not current while its events are queued behind a slow listener', async (t) => {
+  const [node, pass, synced] = [await mock(t), stopClock(t), event('synced', {}, '1')];
+  // Each of the four changes takes 6 seconds longer than a heartbeat, and the next two heartbeats make up for 10.
+  node.stream = [[synced, ...['a', 'b', 'c', 'd'].map((key) => put(key) + synced), synced, synced, put('end')].join('')];
+  /** @type {unknown[]} */
+  const news = [];
+  await new Promise((resolve) => void connect(t, [node]).mirror('', {
+    onChange: (key) => (key === 'end' ? resolve(key) : news.push(key) && pass(11_000)),
+    onStatus: ({ isCurrent }) => news.push(isCurrent),
+  }));
+  assert.deepEqual(news, ['a', 'b', 'c', false, 'd', true]);
+});
+
+test('changing what a mirror hands out does not change the mirror', async (t) => {
+  const node = await mock(t);
+  node.stream = [event('synced', {}, '1'), put('list', { items: [1] }), event('put', { key: 'bytes', valueBase64: 'AQ==', etag: 'e' })];
+  const spoil = (/** @type {any} */ value) => (value.items ?? value).fill(0);
+  const mirror = await connect(t, [node]).mirror('', { onChange: (_, entry) => spoil(entry?.value) });
+  await until(() => mirror.size === 2);
+  for (const [key, value] of mirror) [value, mirror.get(key), mirror.getEntry(key)?.siblings[0]].forEach(spoil);
+  assert.deepEqual(Object.fromEntries(mirror), { list: { items: [1] }, bytes: Uint8Array.of(1) });
 });
 
 test('a mirror leaves a frozen node, and drops the keys that a resync does not name', async (t) => {

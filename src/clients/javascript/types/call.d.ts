@@ -11,6 +11,8 @@ export class Call {
      * @param {boolean} urgent whether it does not wait for one of the client's connections
      */
     constructor(transport: Transport, what: (Operation | string)[], { timeout, signal }: CallOptions, urgent?: boolean);
+    /** Whether a node has sent a result for each request, even if these were failures. */
+    answered: boolean;
     /** The result of each request. */
     run(): Promise<(Json | KvorumError)[]>;
     #private;

@@ -10,7 +10,7 @@
  * @property {number} [connections] how many calls are sent at once
  * @property {number} [waitQueue] how many further calls may wait
  * @property {boolean} [retryWrites] whether writes of unknown outcome are repeated
- * @property {number} [maxAnswerBytes] the largest response or event
+ * @property {number} [maxAnswerBytes] the largest result, page or event
  * @property {(url: string, init: import('./transport.js').FetchOptions) => Promise<Response>} [fetch] it must not repeat requests
  */
 /** What the function of an update returns to delete the key. */
@@ -98,9 +98,11 @@ export class Kvorum {
     keys(prefix?: string, options?: ListOptions): AsyncIterableIterator<string>;
     /**
      * The changes of the keys with this prefix. Iterate over it at once, or await it to know that it has begun.
-     * @param {string} [prefix] @param {WatchOptions} [options] @returns {Promise<Watch> & AsyncIterable<WatchEvent>}
+     * @param {string} [prefix] @param {WatchOptions} [options] @returns {Promise<Watch> & AsyncIterable<WatchEvent> & { close(): void }}
      */
-    watch(prefix?: string, { allEvents, ...options }?: WatchOptions): Promise<Watch> & AsyncIterable<WatchEvent>;
+    watch(prefix?: string, { allEvents, ...options }?: WatchOptions): Promise<Watch> & AsyncIterable<WatchEvent> & {
+        close(): void;
+    };
     /**
      * A local copy of the keys with this prefix. It resolves once the copy is complete.
      * @param {string} [prefix] @param {import('./mirror.js').MirrorOptions} [options]
@@ -121,7 +123,7 @@ export class Kvorum {
      * @template T @param {string} name @param {(lock: FencedLock) => T | Promise<T>} work @param {LockOptions} [options]
      */
     withLock<T>(name: string, work: (lock: FencedLock) => T | Promise<T>, options?: LockOptions): Promise<T>;
-    /** Waits for the calls in flight, and ends all watches and mirrors. Open locks are lost, and expire. */
+    /** Waits up to the timeout for running calls, updates and batches, and ends all watches and mirrors. Open locks are left to expire. */
     close(): Promise<void>;
     [Symbol.asyncDispose](): Promise<void>;
     #private;
@@ -151,7 +153,7 @@ export type Settings = {
      */
     retryWrites?: boolean | undefined;
     /**
-     * the largest response or event
+     * the largest result, page or event
      */
     maxAnswerBytes?: number | undefined;
     /**

@@ -8,6 +8,7 @@ export class Endpoint {
     probing: boolean;
     heardAt: number;
     probedAt: number;
+    overloadedAt: number;
     url: string;
     /** 0 if it is healthy, and higher the worse it is. */
     rank(): number;

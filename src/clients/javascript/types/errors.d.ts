@@ -6,10 +6,10 @@ export function failureOf(problem: Json, write: boolean): KvorumError;
  */
 export function proxyFailure(status: number, write: boolean): KvorumError;
 /**
- * A misspelt condition must not become an unconditional write.
- * @param {object} options @param {string[]} known
+ * A misspelt condition must not become an unconditional write. A bad signal must fail before its call joins a queue.
+ * @param {Json} options @param {string[]} known
  */
-export function checkOptions(options: object, known: string[]): void;
+export function checkOptions(options: Json, known: string[]): void;
 /** @typedef {Record<string, any>} Json */
 /** A failed call. A write may have been applied only if the error is an UnknownOutcomeError. */
 export class KvorumError extends Error {

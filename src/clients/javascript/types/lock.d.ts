@@ -1,7 +1,7 @@
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
 export class FencedLock {
-    /** @param {Transport} transport @param {import('./queues.js').Queues} waiters @param {string} name @param {LockOptions} options */
-    static acquire(transport: Transport, waiters: import("./queues.js").Queues, name: string, options: LockOptions): Promise<FencedLock>;
+    /** @param {Transport} transport @param {string} name @param {LockOptions} options */
+    static acquire(transport: Transport, name: string, options: LockOptions): Promise<FencedLock>;
     /** @param {Transport} transport @param {string} name @param {LockOptions} options */
     constructor(transport: Transport, name: string, { lease, margin, atLeast, holder }: LockOptions);
     name: string;

@@ -1,4 +1,4 @@
-/** A read-only map of the keys with a prefix to their values, which a watch keeps current. */
+/** A read-only map of the keys with a prefix to their values, which a watch keeps current. It hands out copies. */
 export class Mirror {
     /** @param {import('./transport.js').Transport} transport @param {string} prefix @param {MirrorOptions} options */
     static open(transport: import("./transport.js").Transport, prefix: string, options: MirrorOptions): Promise<Mirror>;
@@ -33,5 +33,5 @@ export type MirrorOptions = import("./call.js").CallOptions & {
     onStatus?: (status: MirrorStatus) => unknown;
     maxBytes?: number;
 };
-import type { Entry } from './operations.js';
+import { Entry } from './operations.js';
 import { Follower } from './watch.js';

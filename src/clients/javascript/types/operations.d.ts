@@ -27,8 +27,8 @@ export class Entry {
     timestamp: string | undefined;
     /** @type {string | undefined} */
     context: string | undefined;
-    /** The only value, or undefined if a watch did not ask for values. Throws SiblingsError if there are several. */
-    get value(): any;
+    /** The only value, or undefined if a watch did not ask for values. Reading it throws SiblingsError if there are several. */
+    value: any;
 }
 /** One request of a batch. Create it with the static methods, which take the arguments of the client's methods. */
 export class Operation {

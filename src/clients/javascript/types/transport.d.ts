@@ -1,7 +1,5 @@
 /** @import { Token } from './token.js' */
 /** @typedef {{ method: string, headers: Record<string, string>, body?: string, signal: AbortSignal } & RequestInit} FetchOptions */
-/** In bytes a millisecond. Uploads are expected to be this fast until one has been slower. */
-export const FASTEST_UPLOAD: 2000;
 /** A request got no complete response. */
 export class Broken extends Error {
 }
@@ -9,16 +7,26 @@ export class Transport {
     /** @param {string[]} urls @param {Required<Omit<import('./client.js').Settings, 'token'>>} settings @param {Token} token */
     constructor(urls: string[], settings: Required<Omit<import("./client.js").Settings, "token">>, token: Token);
     ids: WriteIds;
-    /** @type {Set<Promise<unknown>>} */
-    calls: Set<Promise<unknown>>;
+    lockWaiters: Queues;
+    /**
+     * The locks that were released a moment ago.
+     * @type {Map<string, import('./lock.js').FencedLock>}
+     */
+    releasedLocks: Map<string, import("./lock.js").FencedLock>;
     closed: boolean;
-    uploadRate: number;
+    /** How long the last large request waited for its response to begin. */
+    lastUpload: number;
     /** Aborts when the client has closed. */
     signal: AbortSignal;
     endpoints: Endpoint[];
     settings: Required<Omit<import("./client.js").Settings, "token">>;
     token: Token;
     slots: Queues;
+    /**
+     * Runs a call, or all the calls of an update or batch. close() waits for it.
+     * @template T @param {() => Promise<T>} work
+     */
+    admit<T>(work: () => Promise<T>, urgent?: boolean): Promise<T>;
     /** Ten calls earn one retry, so that retries cannot multiply an overload. */
     called(): void;
     mayRetry(): boolean;
@@ -49,7 +57,8 @@ export class Exchange {
     open(path: string, headers: Record<string, string>, body?: string): Promise<void>;
     /** The next piece of the response's body, or undefined at its end. */
     read(): Promise<string | undefined>;
-    readAll(): Promise<string>;
+    /** The body as at most `count` lines, of which the last has all the rest. The size limit is for each, as a batch can be any size. */
+    readAll(count?: number): Promise<string[]>;
     #private;
 }
 export type FetchOptions = {
@@ -59,6 +68,6 @@ export type FetchOptions = {
     signal: AbortSignal;
 } & RequestInit;
 import { WriteIds } from './writes.js';
+import { Queues } from './queues.js';
 import { Endpoint } from './endpoints.js';
 import type { Token } from './token.js';
-import { Queues } from './queues.js';

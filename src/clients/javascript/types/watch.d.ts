@@ -12,7 +12,9 @@
  * @property {string} [id]
  * @property {KvorumError} [problem]
  */
-export const SILENCE: 15000;
+/** A node says at least this often whether the watch is current. */
+export const HEARTBEAT: 5000;
+export const SILENCE: number;
 /** Parses server-sent events. Their lines end only at CR and LF, and not at U+2028 and its like in a value. */
 export class EventParser {
     /** @param {number} limit */
@@ -44,8 +46,8 @@ export class Follower {
 }
 /** The events of a watch that has begun. Leaving a `for await` closes it. */
 export class Watch {
-    /** @param {Follower} follower @param {WatchEvent} first @param {WatchOptions} options */
-    constructor(follower: Follower, first: WatchEvent, options: WatchOptions);
+    /** @param {Follower} follower @param {WatchEvent | undefined} first @param {WatchOptions} options */
+    constructor(follower: Follower, first: WatchEvent | undefined, options: WatchOptions);
     /** @returns {Promise<IteratorResult<WatchEvent, undefined>>} */
     next(): Promise<IteratorResult<WatchEvent, undefined>>;
     close(): void;

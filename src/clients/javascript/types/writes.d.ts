@@ -10,6 +10,7 @@ export class WriteIds {
     knowsTime: boolean;
     name: string;
     queues: Queues;
+    fetchResends: boolean;
     /**
      * The node read its clock at some moment since `sentAt`, so the estimate moves only as far as is needed to agree with that.
      * @param {number} clusterMillis @param {number} sentAt
@@ -22,8 +23,11 @@ export class WriteIds {
 }
 /** One write through all its attempts. It must be ended. A plain write has no condition, and is neither an add nor a take. */
 export class Write {
-    /** @param {WriteIds} ids @param {string} key @param {boolean} plain @param {boolean} retry */
-    constructor(ids: WriteIds, key: string, plain: boolean, retry: boolean);
+    /** @param {WriteIds} ids @param {{ key: string, plain: boolean }} operation @param {boolean} retry @param {number} deadline */
+    constructor(ids: WriteIds, { key, plain }: {
+        key: string;
+        plain: boolean;
+    }, retry: boolean, deadline: number);
     turn: {
         ready: Promise<any>;
         members: Set<object>;
@@ -39,9 +43,9 @@ export class Write {
      */
     begin(attempt: object, window: number): {
         window?: string | undefined;
-        first?: true | undefined;
         id: string;
         done: string;
+        first: true | undefined;
     } | undefined;
     /** @param {object} attempt */
     refused(attempt: object): void;
