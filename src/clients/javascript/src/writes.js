@@ -6,7 +6,7 @@
 // 4. A write waits for the client's earlier writes to its key, and for the windows that they have left open. So no repeat undoes a later
 //    write. Conditional writes, adds and takes cannot undo each other, and share their turn.
 // 5. Outside Node, fetch may resend a request by itself, and a response then speaks only for the last copy. So no attempt with an id claims
-//    to be the first, and no refusal ends its doubt. Nor does it have a window, because nodes exempt plain repeats from quotas.
+//    to be the first, and no passing refusal ends its doubt. Nor does it have a window, because nodes exempt plain repeats from quotas.
 
 import { UnavailableError, UnknownOutcomeError } from './errors.js';
 import { randomHex } from './json.js';
@@ -15,6 +15,8 @@ import { after, now } from './time.js';
 
 // A round stores these refusals in a receipt, so that no earlier attempt can still apply.
 const VERDICTS = ['precondition_failed', 'not_found', 'not_a_number', 'overflow'];
+// These refuse the request itself or its sender, so a copy that fetch sent a moment earlier was refused too.
+const OF_EVERY_COPY = [400, 401, 403, 413];
 const BAD_TIME = ['id_too_old', 'clock_skew'];
 const NO_IDS = ['needs_lww', 'level_not_reached'];
 export const REFUSED_ID = [...BAD_TIME, ...NO_IDS];
@@ -165,7 +167,8 @@ export class Write {
     }
     // The refusal of a first attempt leaves no receipt, so a later attempt may still succeed.
     if (!isLatest) return false;
-    this.refused(attempt);
+    if (OF_EVERY_COPY.includes(failure.status)) this.#doubts.delete(attempt);
+    else this.refused(attempt);
     if (this.#id && !this.inDoubt() && NO_IDS.includes(code)) {
       this.#refusedIds = MAX_REFUSED_IDS;
       return false;

@@ -88,11 +88,12 @@ for (const refusal of [problem(503, 'not_ready'), problem(503, 'id_too_old'), 40
   });
 }
 
-test('in a browser, only a verdict says that a sent write was not applied', async (t) => {
-  const kv = connectAsBrowser(t, [await mock(t, QUOTA, FAILED)]);
+test('in a browser, only a verdict or a lasting refusal says that a sent write was not applied', async (t) => {
+  const kv = connectAsBrowser(t, [await mock(t, QUOTA, FAILED, problem(403, 'forbidden'))]);
   const failure = await kv.add('k').catch((thrown) => thrown);
   assert.deepEqual([failure.name, failure.cause.code], ['UnknownOutcomeError', 'quota_exceeded']);
   await assert.rejects(kv.add('k'), ConditionFailedError);
+  await assert.rejects(kv.add('k'), { name: 'RejectedError', code: 'forbidden' });
 });
 
 test('a proxy\'s 404 is no missing key', async (t) => {
