@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY}. */
+/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS}. */
 final class Worker {
     private final Kvorum kv;
     private final Path directory;
@@ -27,16 +27,16 @@ final class Worker {
         void run() throws Exception;
     }
 
-    private Worker(Kvorum kv, Path directory) {
+    private Worker(Kvorum kv, Path directory, Duration lease) {
         this.kv = kv;
         this.directory = directory;
         this.mirror = kv.mirror("shared/");
-        this.own = kv.lock("java", LockOptions.DEFAULT.lease(Duration.ofSeconds(9)));
+        this.own = kv.lock("java", LockOptions.DEFAULT.lease(lease));
     }
 
     public static void main(String[] arguments) throws Exception {
         try (Kvorum kv = Kvorum.connect(arguments[0])) {
-            new Worker(kv, Path.of(arguments[1])).run();
+            new Worker(kv, Path.of(arguments[1]), Duration.ofSeconds(Long.parseLong(arguments[2]))).run();
         }
     }
 

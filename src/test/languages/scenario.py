@@ -7,7 +7,7 @@ It pauses longest between locks, because waiters of different processes are serv
   lock, release      of the lock "shared". Under it, the worker creates and removes one directory, and appends its token to a file
   put, get, mirror   writes the next number to shared/LANGUAGE, reads it, and waits until its mirror of shared/ has it
 
-It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout.
+It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout, on a short lease.
 After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
 """
 
@@ -16,6 +16,7 @@ import re
 import shutil
 import sys
 import tempfile
+import time
 import zipfile
 from collections import Counter
 from collections.abc import Callable
@@ -30,15 +31,18 @@ LOGS = Path("target/scenario")
 KINDS = ["add", "lock", "release", "put", "get", "mirror"]
 LONGEST_CALL_MILLIS = 2000
 PATIENCE_SECONDS = 60
+# A renewal has two thirds of the lease, which must be more than the longest call.
+LEASE_SECONDS = 4
 
 # Python and JavaScript prefer the first node, and Java spreads its keys. The others fail too, as the peers of the first.
+# The number is the least duration in seconds. A fault that outlasts the lease takes the lock from a worker that cannot renew it elsewhere.
 FAULTS = [
-    (Cluster.stop, Cluster.start, "node1"),
-    (Cluster.freeze, Cluster.wake, "node1"),
-    (Cluster.cut_off, Cluster.reconnect, "node1"),
-    (Cluster.kill, Cluster.start, "node1"),
-    (Cluster.freeze, Cluster.wake, "node2"),
-    (Cluster.cut_off, Cluster.reconnect, "node3"),
+    (Cluster.stop, Cluster.start, "node1", 0),
+    (Cluster.freeze, Cluster.wake, "node1", LEASE_SECONDS + 1),
+    (Cluster.cut_off, Cluster.reconnect, "node1", LEASE_SECONDS + 1),
+    (Cluster.kill, Cluster.start, "node1", 0),
+    (Cluster.freeze, Cluster.wake, "node2", 0),
+    (Cluster.cut_off, Cluster.reconnect, "node3", 0),
 ]
 
 
@@ -92,18 +96,19 @@ async def until(workers: list[Worker], condition: Callable[[Worker], bool]) -> N
             ended.result()
 
 
-async def progress(workers: list[Worker], calls: int) -> None:
-    before = {worker: worker.calls.copy() for worker in workers}
+async def progress(workers: list[Worker], calls: int, least_seconds: float = 0) -> None:
+    before, ends_at = {worker: worker.calls.copy() for worker in workers}, time.monotonic() + least_seconds
     await until(workers, lambda worker: all(worker.calls[kind] >= before[worker][kind] + calls for kind in KINDS))
+    await until(workers, lambda _: time.monotonic() >= ends_at)
 
 
 async def strike(cluster: Cluster, workers: list[Worker]) -> None:
-    for begin, end, node in FAULTS:
+    for begin, end, node, least_seconds in FAULTS:
         for worker in workers:
             worker.slowest = (0, "")
         # Each state lasts until every worker has made progress in it.
         await asyncio.wait_for(begin(cluster, node), PATIENCE_SECONDS)
-        await asyncio.wait_for(progress(workers, 5), PATIENCE_SECONDS)
+        await asyncio.wait_for(progress(workers, 5, least_seconds), PATIENCE_SECONDS)
         await end(cluster, node)
         await asyncio.wait_for(cluster.until_whole(), PATIENCE_SECONDS)
         await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
@@ -139,7 +144,7 @@ async def main(work: Path) -> None:
         await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
         for language, command in commands(work).items():
             pipe = asyncio.subprocess.PIPE
-            process = await asyncio.create_subprocess_exec(*command, cluster.endpoints, work, stdin=pipe, stdout=pipe)
+            process = await asyncio.create_subprocess_exec(*command, cluster.endpoints, work, str(LEASE_SECONDS), stdin=pipe, stdout=pipe)
             workers.append(Worker(language, process))
             # One at a time, because starting them all would starve the cold nodes of a small machine.
             await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)

@@ -1,4 +1,4 @@
-// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY
+// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS
 
 import assert from 'node:assert/strict';
 import { appendFile, mkdir, rmdir } from 'node:fs/promises';
@@ -6,9 +6,9 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { Kvorum } from '../../clients/javascript/src/node.js';
 
-const [endpoints, directory] = process.argv.slice(2);
+const [endpoints, directory, lease] = process.argv.slice(2);
 const kv = new Kvorum(endpoints);
-const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: 9000 })];
+const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: 1000 * Number(lease) })];
 let [stopping, number] = [false, 0];
 
 /** @template T @param {string} kind @param {() => Promise<T>} call */

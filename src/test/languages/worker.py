@@ -1,4 +1,4 @@
-"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY"""
+"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY LEASE_SECONDS"""
 
 import itertools
 import sys
@@ -62,7 +62,7 @@ def repeat(call: Callable[[], None], pause: float) -> None:
         say("failed", repr(failure))
 
 
-with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=9) as own:
+with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=int(sys.argv[3])) as own:
     threads = [threading.Thread(target=repeat, args=pace) for pace in ((add, 0.05), (lock, 0.5), (put, 0.1))]
     for thread in threads:
         thread.start()
