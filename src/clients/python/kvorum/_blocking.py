@@ -9,6 +9,7 @@ import queue
 import selectors
 import ssl
 import threading
+import weakref
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from contextlib import suppress
@@ -49,12 +50,14 @@ class _DaemonThreads(ThreadPoolExecutor):
 class _Runner:
     """The client of one process, and its thread, which starts with the first call."""
 
-    def __init__(self, client: AsyncKvorum) -> None:
+    def __init__(self, owner: Kvorum, client: AsyncKvorum) -> None:
         self.client, self.process = client, os.getpid()
         self._mutex = threading.RLock()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._thread = threading.Thread(target=self._serve, name="kvorum", daemon=True)
         self._closed = False
+        # The application's own exit handlers may still use the client.
+        weakref.finalize(owner, self._stop).atexit = False
 
     def submit(self, work: Coroutine[Any, Any, T]) -> Future[T]:
         if self.process != os.getpid():
@@ -94,12 +97,18 @@ class _Runner:
                 task.cancel()
         await asyncio.get_running_loop().shutdown_asyncgens()
 
-    def close(self) -> None:
+    def _stop(self) -> None:
+        """Does not wait, because the garbage collector can call this on the client's own thread."""
+        if self.process != os.getpid():
+            return
         with self._mutex:
             if self._loop and not self._closed:
                 # The detour lets the calls that were submitted before take their first step.
                 self._loop.call_soon_threadsafe(self._loop.call_soon, self._loop.stop)
             self._closed = True
+
+    def close(self) -> None:
+        self._stop()
         if self._loop:
             self._thread.join()
 
@@ -107,9 +116,9 @@ class _Runner:
 class FencedLock:
     """An acquired lock, whose lease is renewed until it is closed or lost. `token` is greater than that of every earlier holder."""
 
-    def __init__(self, runner: _Runner, lock: AsyncFencedLock) -> None:
+    def __init__(self, client: Kvorum, lock: AsyncFencedLock) -> None:
         self.name, self.token = lock.name, lock.token
-        self._runner, self._lock = runner, lock
+        self._client, self._runner, self._lock = client, client._runner(), lock
         self._lost: Future[str] = Future()
         self._lost.set_running_or_notify_cancel()
         # The application's callbacks may block, so they must not run on the client's thread.
@@ -143,8 +152,8 @@ class FencedLock:
 class Watch:
     """The events of a watch that has begun. Leaving a `for` or `with` closes it, and so may any thread."""
 
-    def __init__(self, runner: _Runner, watch: AsyncWatch) -> None:
-        self._runner, self._watch = runner, watch
+    def __init__(self, client: Kvorum, watch: AsyncWatch) -> None:
+        self._client, self._runner, self._watch = client, client._runner(), watch
 
     def __next__(self) -> WatchEvent:
         async def step() -> WatchEvent | None:
@@ -198,13 +207,18 @@ class Settings(TypedDict, total=False):
 class Kvorum:
     """A client of a Kvorum cluster, which all threads can share, and which also works after a fork. It connects lazily.
 
-    A str is stored as text, bytes as bytes, and any other value as JSON. Durations are seconds or timedeltas.
+    A str is stored as text, bytes as bytes, and any other value as JSON. Durations are seconds or timedeltas. A client that is
+    garbage-collected is closed, so its locks, watches and mirrors refer to it.
     """
 
     def __init__(self, *endpoints: str | Iterable[str], **settings: Unpack[Settings]) -> None:
-        self._create: Callable[[], AsyncKvorum] = lambda: AsyncKvorum(*endpoints, **settings)
+        client = AsyncKvorum(*endpoints, **settings)
+        # A forked child cannot resolve the arguments again: an iterator is spent by then, and the working directory may be another.
+        self._urls = [endpoint.url for endpoint in client._transport.endpoints]
+        self._settings: Settings = {**settings, "token_file": client._transport.token.file, "ssl_context": client._transport.tls,
+                                    "authorities": None, "certificate": None}
         # A child keeps its parent's runner, because collecting that could shut down the sockets that they share.
-        self._runners = {os.getpid(): _Runner(self._create())}
+        self._runners = {os.getpid(): _Runner(self, client)}
 
     get = _blocking(AsyncKvorum.get)
     get_entry = _blocking(AsyncKvorum.get_entry)
@@ -218,7 +232,8 @@ class Kvorum:
     take = _blocking(AsyncKvorum.take)
 
     def _runner(self) -> _Runner:
-        return self._runners.get(os.getpid()) or self._runners.setdefault(os.getpid(), _Runner(self._create()))
+        process = os.getpid()
+        return self._runners.get(process) or self._runners.setdefault(process, _Runner(self, AsyncKvorum(self._urls, **self._settings)))
 
     def batch(self, operations: Iterable[Operation], *, timeout: Duration | None = None) -> list[Outcome]:
         """Runs any number of operations, and returns their outcomes in order. It is no transaction, and the timeout is for each part."""
@@ -271,7 +286,7 @@ class Kvorum:
     def watch(self, prefix: str = "", *, timeout: Duration | None = None, **options: Unpack[WatchOptions]) -> Watch:
         """The changes of the keys with this prefix. Returns once the watch has begun, so it reports all later changes."""
         runner = self._runner()
-        return Watch(runner, runner.run(runner.client.watch(prefix, timeout=timeout, **options).__aenter__()))
+        return Watch(self, runner.run(runner.client.watch(prefix, timeout=timeout, **options).__aenter__()))
 
     def mirror(self, prefix: str = "", *, timeout: Duration | None = None, **options: Unpack[MirrorOptions]) -> Mirror:
         """A local copy of the keys with this prefix. Returns once it is complete. Listeners run one at a time, and may block."""
@@ -280,12 +295,14 @@ class Kvorum:
             options["on_change"] = lambda key, entry: asyncio.to_thread(on_change, key, entry)
         if on_status := options.get("on_status"):
             options["on_status"] = lambda status: asyncio.to_thread(on_status, status)
-        return runner.run(runner.client.mirror(prefix, timeout=timeout, **options).__aenter__())
+        mirror = runner.run(runner.client.mirror(prefix, timeout=timeout, **options).__aenter__())
+        mirror._client = self
+        return mirror
 
     def lock(self, name: str, **options: Unpack[LockOptions]) -> FencedLock:
         """Acquires the lock in the key lock:NAME. Raises LockHeldError if it is still held after `max_wait`."""
         async def acquire() -> FencedLock:
-            return FencedLock(runner, await runner.client.lock(name, **options))
+            return FencedLock(self, await runner.client.lock(name, **options))
 
         runner = self._runner()
         return runner.run(acquire())

@@ -3,7 +3,7 @@
 1. A failed attempt is followed by one at the next endpoint. When all have been tried, another round begins after a pause, provided that
    a write is in doubt or the refusal may pass.
 2. An attempt that is overdue, or whose endpoint turns unhealthy, is hedged: the next one begins while it stays open.
-3. An endpoint is avoided if it refused or delayed a call that another one then served.
+3. An endpoint is avoided if it refused or delayed a call that another one then served, or kept one waiting until its deadline.
 
 Operations on keys always travel as a batch, even alone. No URL library or proxy rewrites a key in a body, and proxies do not repeat a POST.
 """
@@ -15,15 +15,18 @@ from contextlib import suppress
 
 from ._endpoints import Endpoint, best
 from ._errors import Json, KvorumError, RejectedError, UnavailableError, UnknownOutcomeError, closed, failure_of, is_problem, proxy_failure
-from ._operations import Operation, to_json
+from ._operations import Entry, Operation, to_json
 from ._queues import Turn
 from ._time import backoff, now
-from ._transport import FASTEST_UPLOAD, Broken, Exchange, Transport, cancel
+from ._transport import Broken, Exchange, Transport, cancel
 from ._writes import MAX_REFUSED_IDS, REFUSED_ID, Write
 
 _MAX_OPEN_ATTEMPTS = 3
 _MAX_UNKNOWN_OUTCOMES = 5
-_SLOWEST_UPLOAD = 16_000  # bytes a second
+# In bytes a second. A window that is too short costs only a second upload, whereas an early hedge makes both uploads late.
+_SLOW_UPLOAD, _SLOWEST_UPLOAD = 250_000, 16_000
+# The duration of a larger exchange says more about the line than about the node.
+_MAX_SAMPLED_BYTES = 16_000
 _BATCH_HEADERS = {"Content-Type": "application/x-ndjson", "Accept": "application/x-ndjson", "X-Kvorum-Buffer": "true"}
 
 
@@ -37,9 +40,9 @@ class Request:
             self.write = Write(transport.ids, what.key, what._plain, transport.retry_writes)
         self.result: Json | KvorumError | None = None
 
-    def line(self, attempt: Exchange, window: float) -> bytes:
+    def line(self, attempt: Exchange, window: float, deadline: float) -> bytes:
         assert isinstance(self.what, Operation)
-        fields = self.write.begin(attempt, window) if self.write else None
+        fields = self.write.begin(attempt, window, deadline - now()) if self.write else None
         return (self.what._line[:-1] + b"," + to_json(fields)[1:] if fields else self.what._line) + b"\n"
 
     def judge(self, attempt: Exchange, result: Json | KvorumError) -> None:
@@ -74,7 +77,6 @@ class Call:
     """An urgent call does not wait for one of the client's connections."""
 
     def __init__(self, transport: Transport, what: list[Operation] | list[str], timeout: float, urgent: bool = False) -> None:
-        transport.check_loop()
         self._transport, self._timeout, self._urgent = transport, timeout, urgent
         self._deadline = now() + timeout
         self._requests = [Request(transport, each) for each in what]
@@ -88,22 +90,23 @@ class Call:
         self._refusal: Json = {"requestId": self._headers["X-Request-Id"]}
         self._rounds = self._hedges = self._resends = self._unknown_outcomes = 0
         self._retry_until = 0.0
+        self.answered = False  # whether a node has run the requests, with whatever results
         self._driver: asyncio.Task[None]
 
     async def run(self) -> list[Json | KvorumError]:
         """The result of each request. Only a cancellation is raised."""
-        transport, failure = self._transport, None
-        self._driver = transport.spawn(self._drive(transport.closed, len(transport.calls)))
-        transport.calls.add(self._driver)
+        self._driver, failure = self._transport.spawn(self._drive()), None
         try:
             await asyncio.wait([self._driver], timeout=self._timeout)
+            for attempt in self._open:
+                if self._pending():
+                    attempt.endpoint.avoid()
             if self._driver.done() and not self._driver.cancelled():
                 self._driver.result()
         except KvorumError as refusal:
             failure = refusal
         finally:
             self._driver.cancel()
-            transport.calls.discard(self._driver)
             for attempt in list(self._open):
                 self._abort(attempt)
             for request in self._pending():
@@ -126,12 +129,10 @@ class Call:
         unsent = f"The request was not sent: it waited too long for its token, or for earlier calls (timeout: {self._timeout} s)"
         return UnavailableError(f"No node could handle the request. {troubles}" if troubles else unsent, self._refusal)
 
-    async def _drive(self, was_closed: bool, calls_ahead: int) -> None:
+    async def _drive(self) -> None:
         transport = self._transport
-        if was_closed:
+        if transport.stopped:
             raise closed()
-        if not self._urgent and calls_ahead >= transport.connections + transport.wait_queue:
-            raise UnavailableError("The request was not sent, because too many calls are waiting. Use batch(), or increase wait_queue")
         transport.called()
         for write in self._writes():
             await asyncio.shield(write.turn.ready)
@@ -147,7 +148,7 @@ class Call:
             if len(self._open) == _MAX_OPEN_ATTEMPTS:
                 self._abort(next(iter(self._open)))
             self._untried = [endpoint for endpoint in self._untried if endpoint is not target]
-            attempt = Exchange(transport, target)
+            attempt = Exchange(transport, target, results=len(self._requests))
             task = self._open[attempt] = transport.spawn(self._attempt(attempt))
             target = await self._hedge(attempt, task) or await self._retry(attempt, task.result())
 
@@ -162,7 +163,7 @@ class Call:
     async def _hedge(self, attempt: Exchange, task: asyncio.Task[KvorumError | None]) -> Endpoint | None:
         """Waits for the attempt. Returns None once it has ended, or else the endpoint at which to make another."""
         transport, endpoint = self._transport, attempt.endpoint
-        overdue = 2.5 * endpoint.patience() * (1 << self._hedges) + self._size / _SLOWEST_UPLOAD
+        overdue = 2.5 * endpoint.patience() * (1 << self._hedges) + min(self._size / _SLOWEST_UPLOAD, self._timeout / 4)
         while (await asyncio.wait([task], timeout=0.05))[1]:
             quiet = now() - attempt.active_at
             if quiet < endpoint.patience() / 2:
@@ -199,7 +200,10 @@ class Call:
         if self._unknown_outcomes == _MAX_UNKNOWN_OUTCOMES:
             return None
         if failure.code in ("overloaded", "disk_full", "memory_full"):
-            if not must_go_on and not self._transport.may_retry():
+            attempt.endpoint.refused_at = now()
+            # Leaving one full node is free. The budget is for a refusal that the other nodes share.
+            is_general = all(now() - other.refused_at < 1 for other in self._untried)
+            if is_general and not must_go_on and not self._transport.may_retry():
                 return None
         elif failure.code in ("not_ready", "voters_unavailable") or (failure.status == 503 and not self._size):
             self._retry_until = self._deadline
@@ -253,29 +257,30 @@ class Call:
                 raise Broken("the node is unhealthy")
 
     async def _send(self, attempt: Exchange, requests: list[Request]) -> list[Json | KvorumError]:
-        transport, endpoint, sent_at = self._transport, attempt.endpoint, now()
+        endpoint, sent_at = attempt.endpoint, now()
         if attempt.aborted:
             raise asyncio.CancelledError
         if isinstance(path := requests[0].what, str):
             body = await attempt.fetch(path, self._headers)
         else:
-            # A node chooses the timestamp only when it has the whole value, so the window covers the upload.
-            window = endpoint.patience() + 0.002 * len(requests) + self._size / transport.upload_rate
-            lines = b"".join(request.line(attempt, window) for request in requests)
+            # A node chooses the timestamp only when it has the whole value, so the window covers the upload. It leaves time for a repeat.
+            window = min(endpoint.patience() + 0.002 * len(requests) + self._size / _SLOW_UPLOAD, self._timeout / 3)
+            lines = b"".join(request.line(attempt, window, self._deadline) for request in requests)
             body = await attempt.fetch("/kv", self._headers | _BATCH_HEADERS, lines)
-            self._measure(endpoint, now() - sent_at)
+            if self._size + len(body) < _MAX_SAMPLED_BYTES:
+                endpoint.served(now() - sent_at)
         with suppress(ValueError, LookupError, TypeError):
             if attempt.status == 200:
                 documents = [body] if isinstance(path, str) else body.removesuffix(b"\n").split(b"\n")
-                return [request.read(json.loads(document)) for request, document in zip(requests, documents, strict=True)]
+                results = [request.read(json.loads(document)) for request, document in zip(requests, documents, strict=True)]
+                self.answered = True
+                return results
             if is_problem(problem := json.loads(body)):
                 return [request.read(problem) for request in requests]
         return [proxy_failure(attempt.status, request.write is not None) for request in requests]
 
-    def _measure(self, endpoint: Endpoint, took: float) -> None:
-        if self._size < 4096:
-            endpoint.served(took)
-            return
-        # The time of a prompt response is mostly the node's, so it does not show that the line is slow.
-        floor = self._transport.upload_rate if took < endpoint.patience() else _SLOWEST_UPLOAD
-        self._transport.upload_rate = min(FASTEST_UPLOAD, max(floor, self._size / (2 * took + 0.001)))
+
+async def run(transport: Transport, operation: Operation, timeout: float, urgent: bool = False) -> Entry | None:
+    """Runs one operation of a call that is in flight, and raises its failure."""
+    (result,) = await Call(transport, [operation], timeout, urgent).run()
+    return operation._outcome(result).entry

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 from urllib.parse import quote, urlencode
 
 from . import _endpoints
-from ._call import Call
+from ._call import Call, run
 from ._credentials import File, Token, tls_context
 from ._errors import ConditionFailedError, Json, KvorumError, LockHeldError, UnavailableError, UnknownOutcomeError
 from ._lock import AsyncFencedLock, LockOptions
@@ -32,6 +32,8 @@ DELETE: Final = object()
 # A node runs this many items at once, and the size passes nginx's default limit.
 _MAX_PART_ITEMS = 256
 _MAX_PART_BYTES = 512 << 10
+# The seconds for which an update delays the next one of its key. Turns only save work; the write's condition keeps an update atomic.
+_UPDATE_TURN = 0.2
 
 R = TypeVar("R", AsyncFencedLock, AsyncWatch, Mirror)
 
@@ -78,7 +80,7 @@ def _parts(operations: list[Operation]) -> Iterator[list[int]]:
 
 
 def _is_hopeless(result: Json | KvorumError) -> bool:
-    """Whether each further part of a batch would wait for its timeout, or count as another failed login."""
+    """Whether, after a part that no node has run, each further one would wait for its timeout, or count as another failed login."""
     return isinstance(result, KvorumError) and (isinstance(result, UnavailableError | UnknownOutcomeError) or result.status in (401, 429))
 
 
@@ -104,14 +106,14 @@ class AsyncKvorum:
         tls = ssl_context or (tls_context(authorities, certificate) if needs_tls else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
         self._transport = Transport(parsed, Token(token, token_file), tls, seconds("timeout", timeout),
                                     seconds("connect_timeout", connect_timeout), connections, wait_queue, retry_writes, max_answer_bytes)
-        self._updates, self._lock_waiters = Queues(), Queues()
+        self._updates = Queues()
 
     def _timeout(self, timeout: Duration | None) -> float:
         return self._transport.timeout if timeout is None else seconds("timeout", timeout)
 
     async def _run(self, operation: Operation, timeout: Duration | None) -> Entry | None:
-        (result,) = await Call(self._transport, [operation], self._timeout(timeout)).run()
-        return operation._outcome(result).entry
+        with self._transport.in_flight():
+            return await run(self._transport, operation, self._timeout(timeout))
 
     async def _whether(self, operation: Operation, timeout: Duration | None) -> bool:
         try:
@@ -174,21 +176,25 @@ class AsyncKvorum:
         `change` gets the value, or `default` if there is none, and returns the new value or DELETE. It can run several times.
         """
         patience = self._timeout(timeout)
-        deadline = now() + patience
-        async with self._updates.turn(key, patience) as in_time:
-            if not in_time:
-                raise UnavailableError("The update was not sent: it timed out behind this client's other updates of the key")
+        deadline, turn = now() + patience, _UPDATE_TURN
+        with self._transport.in_flight():
             for attempt in itertools.count():
-                try:
-                    # Each request gets the whole timeout, because a write with only the last milliseconds would have an unknown outcome.
-                    return await self._update_once(key, change, default, patience, options)
-                except (ConditionFailedError, UnavailableError):
-                    if now() + (pause := backoff(attempt, 0.004, 0.2)) > deadline:
-                        raise
+                async with self._updates.turn(key, deadline - now(), turn) as in_time:
+                    if not in_time:
+                        raise UnavailableError("The update was not applied: it timed out behind this client's other updates of the key")
+                    begun_at = now()
+                    try:
+                        # Each request gets the whole timeout, because a write with only the last milliseconds would end as unknown.
+                        return await self._update_once(key, change, default, patience, options)
+                    except (ConditionFailedError, UnavailableError):
+                        if now() + (pause := backoff(attempt, 0.004, 0.2)) > deadline:
+                            raise
+                # A slow function needs a longer turn, or it would never win.
+                turn = max(turn, 2 * (now() - begun_at))
                 await asyncio.sleep(pause)
 
     async def _update_once(self, key: str, change: Callable[[Any], Any], default: Any, timeout: float, options: ExpiryOptions) -> Any:
-        entry = await self.get_entry(key, linearizable=True, timeout=timeout)
+        entry = await run(self._transport, Operation.get(key, linearizable=True), timeout)
         # The function may change its argument, and may run again.
         before = entry.value if entry else copy.deepcopy(default)
         stored = to_json(encode(before)) if entry else None
@@ -199,13 +205,14 @@ class AsyncKvorum:
         sets_expiry = options.get("ttl") is not None or options.get("expires") is not None
         if after is DELETE or after is None:
             if entry and after is DELETE:
-                await self.delete(key, if_match=entry.etag, timeout=timeout)
+                await run(self._transport, Operation.delete(key, if_match=entry.etag), timeout)
             return None
         if not entry:
-            await self.put(key, after, if_absent=True, timeout=timeout, **options)
+            await run(self._transport, Operation.put(key, after, if_absent=True, **options), timeout)
         elif sets_expiry or to_json(encode(after)) != stored:
             content_type = entry.content_type if type(after) is type(before) else None
-            await self.put(key, after, if_match=entry.etag, keep_ttl=not sets_expiry, content_type=content_type, timeout=timeout, **options)
+            put = Operation.put(key, after, if_match=entry.etag, keep_ttl=not sets_expiry, content_type=content_type, **options)
+            await run(self._transport, put, timeout)
         return after
 
     async def batch(self, operations: Iterable[Operation], *, timeout: Duration | None = None) -> list[Outcome]:
@@ -215,17 +222,20 @@ class AsyncKvorum:
             raise TypeError("A batch takes operations such as Operation.get(key)")
         outcomes: dict[int, Outcome] = {}
         unsent = None
-        for part in _parts(listed):
-            results = await Call(self._transport, [listed[index] for index in part], self._timeout(timeout)).run()
-            outcomes |= {index: listed[index]._outcome(result) for index, result in zip(part, results, strict=True)}
-            if all(map(_is_hopeless, results)):
-                unsent = UnavailableError(f"The operation was not sent, because earlier ones in its batch failed: {results[0]}")
-                break
+        with self._transport.in_flight():
+            for part in _parts(listed):
+                call = Call(self._transport, [listed[index] for index in part], self._timeout(timeout))
+                results = await call.run()
+                outcomes |= {index: listed[index]._outcome(result) for index, result in zip(part, results, strict=True)}
+                if not call.answered and all(map(_is_hopeless, results)):
+                    unsent = UnavailableError(f"The operation was not sent, because earlier ones in its batch failed: {results[0]}")
+                    break
         return [outcomes.get(index) or Outcome(operation.key, unsent, None) for index, operation in enumerate(listed)]
 
     async def _page(self, prefix: str, after: str | None, values: bool, timeout: Duration | None) -> Json:
         query = {"prefix": prefix, "limit": 1000, "values": str(values).lower()} | ({"after": after} if after else {})
-        (page,) = await Call(self._transport, ["/kv?" + urlencode(query, quote_via=quote)], self._timeout(timeout)).run()
+        with self._transport.in_flight():
+            (page,) = await Call(self._transport, ["/kv?" + urlencode(query, quote_via=quote)], self._timeout(timeout)).run()
         if isinstance(page, KvorumError):
             raise page
         return page
@@ -268,7 +278,7 @@ class AsyncKvorum:
 
     def lock(self, name: str, **options: Unpack[LockOptions]) -> Opening[AsyncFencedLock]:
         """Acquires the lock in the key lock:NAME. Raises LockHeldError if it is still held after `max_wait`."""
-        return Opening(lambda: AsyncFencedLock(self._transport, name, **options)._acquire(self._lock_waiters))
+        return Opening(lambda: AsyncFencedLock(self._transport, name, **options)._acquire())
 
     async def try_lock(self, name: str, **options: Unpack[LockOptions]) -> AsyncFencedLock | None:
         """Like lock(), but returns None if the lock is held, and by default does not wait."""

@@ -29,8 +29,8 @@ class Token:
             raise ValueError("Set either token or token_file")
         self._supplier = token if callable(token) else None
         self._text = "" if token is None or callable(token) else _checked(token)
-        if file is not None:
-            path = Path(file).absolute()
+        self.file = path = None if file is None else Path(file).absolute()
+        if path:
             self._supplier = lambda: path.read_text("utf-8-sig")
             self._text = _checked(self._supplier())
         self._renewed_at = -math.inf

@@ -14,7 +14,7 @@ class Endpoint:
         self.url = url
         self.silent = False
         self.says_sick = False
-        self.heard_at = self.probed_at = self._avoided_until = -math.inf
+        self.heard_at = self.probed_at = self.refused_at = self._avoided_until = -math.inf
         self.probing = False
         self._strikes = 0
         self._usual = 0.0

@@ -15,15 +15,17 @@ import uuid
 from contextlib import suppress
 from typing import TypedDict
 
-from ._call import Call
+from ._call import run
 from ._errors import ConditionFailedError, Json, KvorumError, LockHeldError, RejectedError, UnavailableError, UnknownOutcomeError
 from ._operations import Entry, Operation, WriteOptions
-from ._queues import Queues
 from ._time import Duration, backoff, now, seconds
 from ._transport import Transport
 from ._writes import packed
 
 _log = logging.getLogger("kvorum")
+
+# A client that has kept a lock busy for this many seconds leaves it free, long enough for another that polls to read and write the key.
+_LONGEST_TURN, _PAUSE = 3, 0.6
 
 
 class LockOptions(TypedDict, total=False):
@@ -52,7 +54,7 @@ class AsyncFencedLock:
         self._process = os.getpid()
         self._holder = f"process {self._process} on {socket.gethostname()}" if holder is None else str(holder)
         self._etag: str | None = None
-        self._ends_at = self._kept_until = 0.0
+        self._ends_at = self._kept_until = self._busy_since = 0.0
         self._over = self._closed = self._may_be_ours = False
         self._trouble = ""
         self._lost: asyncio.Future[str] = asyncio.get_running_loop().create_future()
@@ -80,6 +82,9 @@ class AsyncFencedLock:
         except KvorumError as failure:
             if failure.code != "closed":
                 _log.warning("The lock %r could not be released, and will expire. %s", self.name, failure)
+        busy_locks = self._transport.busy_locks
+        busy_locks[self.name] = busy = self._busy_since, now()
+        asyncio.get_running_loop().call_later(_PAUSE, lambda: busy_locks.get(self.name) is busy and busy_locks.pop(self.name))
 
     async def close_now(self) -> None:
         """Like close(), but ignores at_least, so that another process can retry a failed job."""
@@ -93,8 +98,10 @@ class AsyncFencedLock:
         await self.close()
 
     async def _run(self, operation: Operation) -> Entry | None:
-        (result,) = await Call(self._transport, [operation], self._transport.timeout, urgent=bool(self.token)).run()
-        return operation._outcome(result).entry
+        # While the lease runs, a node that hangs must leave time to ask another one.
+        timeout = min(self._lease / 4, 2) if self.token and not self._closed else self._transport.timeout
+        with self._transport.in_flight(urgent=bool(self.token)):
+            return await run(self._transport, operation, timeout, urgent=bool(self.token))
 
     async def _read(self) -> Entry | None:
         return await self._run(Operation.get(self._key, linearizable=True))
@@ -102,12 +109,16 @@ class AsyncFencedLock:
     def _value(self, renewed: bool) -> Json:
         return {"holder": self._holder, "id": self._id, "renewed": renewed}
 
-    async def _acquire(self, waiters: Queues) -> AsyncFencedLock:
+    async def _acquire(self) -> AsyncFencedLock:
         deadline = now() + self._max_wait
         try:
             # Only the first of a client's waiters asks the cluster, because many conditional writes of one key defeat each other.
-            async with waiters.turn(self.name, self._max_wait):
+            async with self._transport.lock_waiters.turn(self.name, self._max_wait):
                 for attempt in itertools.count():
+                    self._busy_since, released_at = self._transport.busy_locks.get(self.name, (now(), 0))
+                    if released_at - self._busy_since > _LONGEST_TURN:
+                        await asyncio.sleep(min(released_at + _PAUSE, deadline) - now())
+                        self._busy_since = now()
                     try:
                         await self._take()
                         break
@@ -160,11 +171,12 @@ class AsyncFencedLock:
     async def _keep(self) -> None:
         while True:
             await asyncio.sleep(self._ends_at - now() - self._lease * 2 / 3)
+            retry_at = now() + min(self._lease / 10, 0.5)
             try:
                 await self._renew()
             except KvorumError as failure:
                 self._trouble = f". Last error: {failure}"
-                await asyncio.sleep(min(self._lease / 10, 0.5))
+                await asyncio.sleep(retry_at - now())
 
     async def _renew(self) -> None:
         if self._lose_if_expired():

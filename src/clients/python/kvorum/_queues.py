@@ -43,13 +43,14 @@ class Queues:
                 queue[self._width - 1].ready.set_result(None)
 
     @asynccontextmanager
-    async def turn(self, key: str, patience: float) -> AsyncIterator[bool]:
-        """Waits for a turn, and says whether it came in time."""
-        member = object()
-        turn = self.join(key, member)
+    async def turn(self, key: str, patience: float, longest: float | None = None) -> AsyncIterator[bool]:
+        """Waits for a turn, and says whether it came in time. After `longest` seconds, the next turn begins although this one goes on."""
+        turn = self.join(key, member := object())
         try:
             if not turn.ready.done():
                 await asyncio.wait([turn.ready], timeout=patience)
+            if longest:
+                asyncio.get_running_loop().call_later(longest, self.leave, key, member, turn)
             yield turn.ready.done()
         finally:
             self.leave(key, member, turn)

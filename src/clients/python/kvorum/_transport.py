@@ -4,23 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import ssl
-from collections.abc import AsyncIterator, Coroutine
-from contextlib import suppress
+from collections.abc import AsyncIterator, Coroutine, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
 
 import httpx
 
 from ._credentials import Token
 from ._endpoints import Endpoint
-from ._errors import RejectedError
+from ._errors import RejectedError, UnavailableError, closed
 from ._queues import Queues
 from ._time import now
 from ._writes import WriteIds
 
 T = TypeVar("T")
-
-# In bytes a second. Uploads are expected to be this fast until one has been slower.
-FASTEST_UPLOAD = 2e6
 
 
 class Broken(Exception):
@@ -41,20 +38,37 @@ class Transport:
         self.connections, self.wait_queue = connections, wait_queue
         self.retry_writes, self.max_answer_bytes = retry_writes, max_answer_bytes
         self.ids = WriteIds()
-        self.slots = Queues(connections)
-        self.calls: set[asyncio.Task[None]] = set()
-        self.closed = False
-        self.upload_rate = FASTEST_UPLOAD
+        self.slots, self.lock_waiters = Queues(connections), Queues()
+        # For each lock that was released just now: since when this client has kept it busy, and when it released it.
+        self.busy_locks: dict[str, tuple[float, float]] = {}
+        # A closed client takes no new calls, and a stopped one sends nothing more for those in flight.
+        self.closed = self.stopped = False
+        self._calls: set[asyncio.Future[None]] = set()
         # httpx's own pool looks at every connection for each request, so each connection gets a pool of one.
         self.idle: dict[Endpoint, list[httpx.AsyncHTTPTransport]] = {endpoint: [] for endpoint in endpoints}
         self._retry_budget = 10.0
         self._tasks: set[asyncio.Task[Any]] = set()
         self._loop: asyncio.AbstractEventLoop | None = None
 
-    def check_loop(self) -> None:
+    def check_open(self) -> None:
         self._loop = self._loop or asyncio.get_running_loop()
         if self._loop is not asyncio.get_running_loop():
             raise RuntimeError("An AsyncKvorum belongs to the event loop of its first call. Create one for each loop")
+        if self.closed:
+            raise closed()
+
+    @contextmanager
+    def in_flight(self, urgent: bool = False) -> Iterator[None]:
+        """Admits a call of the application, which may make several requests. close() waits for it."""
+        self.check_open()
+        if not urgent and len(self._calls) >= self.connections + self.wait_queue:
+            raise UnavailableError("The request was not sent, because too many calls are waiting. Use batch(), or increase wait_queue")
+        self._calls.add(ended := asyncio.get_running_loop().create_future())
+        try:
+            yield
+        finally:
+            self._calls.remove(ended)
+            ended.set_result(None)
 
     def spawn(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
         """Starts a task that ends with the client at the latest."""
@@ -106,8 +120,9 @@ class Transport:
 
     async def close(self) -> None:
         self.closed = True
-        if self.calls:
-            await asyncio.wait(self.calls, timeout=self.timeout)
+        if self._calls:
+            await asyncio.wait(self._calls, timeout=self.timeout)
+        self.stopped = True
         while self._tasks:
             for task in self._tasks:
                 cancel(task)
@@ -118,10 +133,10 @@ class Transport:
 
 
 class Exchange:
-    """One request and its response. Without a body it is a GET, and with one a POST."""
+    """One request and its response, which may hold several results. Without a body it is a GET, and with one a POST."""
 
-    def __init__(self, transport: Transport, endpoint: Endpoint) -> None:
-        self._transport, self.endpoint = transport, endpoint
+    def __init__(self, transport: Transport, endpoint: Endpoint, results: int = 1) -> None:
+        self._transport, self.endpoint, self._results = transport, endpoint, results
         self.sent = self.aborted = self._complete = False
         self.active_at = now()
         self.status = 0
@@ -181,7 +196,7 @@ class Exchange:
         body = bytearray()
         while chunk := await self.read():
             body += chunk
-            if len(body) > self._transport.max_answer_bytes:
+            if len(body) > self._results * self._transport.max_answer_bytes:
                 raise too_large("A response", self._transport.max_answer_bytes)
         return bytes(body)
 

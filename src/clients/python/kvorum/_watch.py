@@ -95,9 +95,7 @@ class Follower:
 
     def __init__(self, transport: Transport, prefix: str, deliver: Callable[[WatchEvent], Awaitable[None]],
                  exact: bool = False, state: bool = False, values: bool = True, since: str | None = None) -> None:
-        transport.check_loop()
-        if transport.closed:
-            raise closed()
+        transport.check_open()
         if exact and not prefix:
             raise ValueError("An exact watch needs a key")
         if since is not None and not re.fullmatch(r"[!-~]+", since):

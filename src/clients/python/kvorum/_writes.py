@@ -20,6 +20,8 @@ _BAD_TIME = {"id_too_old", "clock_skew"}
 _NO_IDS = {"needs_lww", "level_not_reached"}
 REFUSED_ID = _BAD_TIME | _NO_IDS
 MAX_REFUSED_IDS = 3
+# A healthy node can pause for about this many seconds.
+_SHORTEST_WINDOW = 0.1
 
 
 def packed(timestamp: str) -> int:
@@ -84,7 +86,7 @@ class Write:
         closes = max(self._doubts.values(), default=0)
         return max(0, (closes >> 16) - self._ids.millis()) / 1000 if closes else 0
 
-    def begin(self, attempt: object, window: float) -> Json:
+    def begin(self, attempt: object, window: float, time_left: float) -> Json:
         """The fields of an attempt that is about to be sent. `window` is how long a healthy node may take to get to it."""
         assert self.can_repeat(), "a write without an id is never repeated"
         first = not self._doubts
@@ -92,7 +94,8 @@ class Write:
         if first:
             self._birth = opens if self._ids.knows_time and self._refused_ids < MAX_REFUSED_IDS else 0
             self._id = f"{_text(opens)}-{self._ids.name}" if self._birth else ""
-        length = max(self._least_window, window * (1 << min(len(self._doubts), 2)))
+        # A window beyond the call's deadline would only delay later writes.
+        length = max(_SHORTEST_WINDOW, min(time_left, max(self._least_window, window * (1 << min(len(self._doubts), 2)))))
         closes = ((opens >> 16) + int(length * 1000)) << 16 if self._plain and self._id else 0
         self._doubts[attempt], self._begun_at = closes, now()
         if not self._id:
@@ -122,7 +125,7 @@ class Write:
         bad_time = bool(self._id) and failure.code in _BAD_TIME
         if bad_time:
             self._refused_ids += 1
-            self._least_window = min(2, 2 * (now() - self._begun_at))
+            self._least_window = 2 * (now() - self._begun_at)
         if bad_time or isinstance(failure, UnavailableError):
             self.refused(attempt)
             return False

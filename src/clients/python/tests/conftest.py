@@ -36,6 +36,11 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.005)
 
 
+def slowly(step: Step) -> Step:
+    """A response that takes longer than a healthy node's."""
+    return lambda: threading.Event().wait(0.3) or step
+
+
 class MockNode(ThreadingHTTPServer):
     """Answers each batch by the next step of its script, and then by the last one. Its clock is ten minutes behind."""
 
@@ -60,6 +65,9 @@ class MockNode(ThreadingHTTPServer):
     def hang(self) -> str:
         self.ended.wait()
         return "drop"
+
+    def free_lock(self) -> Step:
+        return problem(404, "not_found") if self.items[-1]["op"] == "get" else "ok"
 
     def send(self, *pieces: bytes | int | None) -> None:
         for piece in pieces:

@@ -2,12 +2,13 @@
 
 import asyncio
 import threading
+import time
 import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from conftest import LONG, Json, Mock, Step, problem, until
+from conftest import LONG, Json, Mock, Step, problem, slowly, until
 
 from kvorum import (
     AsyncKvorum,
@@ -19,7 +20,8 @@ from kvorum import (
     UnavailableError,
     UnknownOutcomeError,
 )
-from kvorum._writes import WriteIds, packed
+from kvorum._transport import Transport
+from kvorum._writes import Write, WriteIds, packed
 
 FULL, QUOTA, FAILED = problem(507, "disk_full"), problem(507, "quota_exceeded"), problem(412, "precondition_failed")
 
@@ -51,6 +53,45 @@ def test_the_windows_of_a_put_never_overlap_and_the_next_write_is_born_after_the
     first, second, third, later = node.items[:4]
     assert window(first)[1] <= window(second)[0] and window(second)[1] <= window(third)[0] < birth(later)
     assert first["id"] == second["id"] == third["id"]
+
+
+def test_a_large_put_is_repeated_in_time_although_an_earlier_one_was_slow(mock: Mock) -> None:
+    one, two = mock(slowly("ok")), mock()
+    with Kvorum(one.url, two.url, timeout=4) as kv:
+        kv.put("small", "x" * 5000)
+        one.script = ["drop"]
+        kv.put("large", "x" * 500_000)
+    assert two.items[-1]["key"] == "large"
+
+
+def test_slow_downloads_do_not_widen_windows(mock: Mock) -> None:
+    download = slowly({"status": 200, "value": "x" * 100_000})
+    node = mock(download, download, "ok")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        kv.get("k")
+        kv.get("k")
+        kv.put("k", 1)
+    opens, closes = window(next(item for item in node.items if "window" in item))
+    assert (closes >> 16) - (opens >> 16) == 202
+
+
+@pytest.mark.parametrize(("time_left", "millis"), [(60, 40_000), (2, 2000), (0, 100)])
+def test_a_window_ends_at_the_deadline_but_is_never_empty(time_left: float, millis: int) -> None:
+    async def begin() -> Json:
+        ids = WriteIds()
+        ids.hear(1_800_000_000_000, float("inf"))
+        return Write(ids, "k", plain=True, retry=True).begin(object(), 40, time_left)
+
+    opens, closes = window(asyncio.run(begin()))
+    assert (closes >> 16) - (opens >> 16) == millis
+
+
+def test_a_large_put_on_a_dead_connection_is_hedged_within_the_default_timeout(mock: Mock) -> None:
+    node = mock()
+    node.script = [node.hang, "ok"]
+    with Kvorum(node.url) as kv:
+        kv.put("k", "x" * 40_000)
+    assert node.items[0]["id"] == node.items[1]["id"]
 
 
 @pytest.mark.parametrize(("script", "error", "code"), [
@@ -134,17 +175,18 @@ def test_the_late_success_of_an_earlier_attempt_does_not_end_a_put(mock: Mock) -
 
 
 @pytest.mark.parametrize("fault", ["frozen", "sick"])
-def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(mock: Mock, fault: str) -> None:
+def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(mock: Mock, fault: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    # The hedge of an attempt that is merely overdue needs the retry budget.
+    monkeypatch.setattr(Transport, "may_retry", lambda _: False)
     one, two = mock(), mock()
     with Kvorum(one.url, two.url, timeout=LONG, connect_timeout=2 * LONG) as kv:
         kv.get("k")
         one.script, one.sick = [one.hang], fault == "sick"
         if fault == "frozen":
             one.awake.clear()
-        # So large that a slow line could explain the whole wait.
-        kv.put("large", "x" * 600_000)
+        kv.put("moved", 1)
         kv.put("next", 2)
-    assert [[item["key"] for item in node.items] for node in (one, two)] == [["k", "large"], ["large", "next"]]
+    assert [[item["key"] for item in node.items] for node in (one, two)] == [["k", "moved"], ["moved", "next"]]
 
 
 def test_no_write_is_sent_to_a_frozen_node(mock: Mock) -> None:
@@ -157,10 +199,21 @@ def test_no_write_is_sent_to_a_frozen_node(mock: Mock) -> None:
 
 def test_an_overload_is_not_multiplied(mock: Mock) -> None:
     nodes = [mock(problem(503, "overloaded")) for _ in range(3)]
+    begun = time.monotonic()
     with Kvorum([node.url for node in nodes], timeout=LONG) as kv:
         for _ in range(50):
             pytest.raises(UnavailableError, kv.get, "k")
-    assert sum(len(node.items) for node in nodes) <= 50 + 10 + 5
+    # Beyond the budget, one call a second finds out whether the other nodes still refuse.
+    assert sum(len(node.items) for node in nodes) <= 50 + 10 + 5 + 2 * (1 + time.monotonic() - begun)
+
+
+@pytest.mark.parametrize("refusal", [FULL, problem(507, "memory_full"), problem(503, "overloaded")])
+def test_any_number_of_calls_leave_one_full_node(mock: Mock, refusal: Json) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(mock(refusal).url, mock().url, timeout=LONG) as kv:
+            assert await asyncio.gather(*[kv.add(str(number)) for number in range(32)]) == [1] * 32
+
+    asyncio.run(main())
 
 
 def test_a_write_after_a_cancelled_one_is_born_after_its_window_and_reports_it_done(mock: Mock) -> None:
@@ -214,6 +267,29 @@ def test_a_batch_stops_after_a_part_that_no_node_served(mock: Mock) -> None:
     assert [type(outcome.failure) for outcome in outcomes] == [UnknownOutcomeError] * 256 + [UnavailableError] * 44
 
 
+@pytest.mark.parametrize("failure", [FULL, problem(504, "outcome_unknown", repeatable=False)])
+def test_a_batch_goes_on_after_a_part_whose_only_operation_failed(mock: Mock, failure: Json) -> None:
+    with Kvorum(mock(failure, "ok").url, timeout=LONG) as kv:
+        assert [outcome.succeeded for outcome in kv.batch([Operation.add("k"), Operation.get("k")])] == [False, True]
+
+
+def test_the_limit_of_a_response_is_for_each_operation_of_a_batch(mock: Mock) -> None:
+    with Kvorum(mock().url, timeout=LONG, max_answer_bytes=200) as kv:
+        assert all(outcome.succeeded for outcome in kv.batch([Operation.put("k", 1), *map(Operation.get, "abcdef")]))
+
+
+def test_a_slow_update_lets_others_pass_and_gets_a_longer_turn_after_a_conflict(mock: Mock) -> None:
+    def wait_for_another_update(old: int) -> int:
+        kv.update("k", lambda same: same)
+        passed_at.append(time.monotonic())
+        return old + 1
+
+    passed_at: list[float] = []
+    with Kvorum(mock("ok", "ok", FAILED, "ok").url, timeout=LONG) as kv:
+        assert kv.update("k", wait_for_another_update) == 2
+    assert passed_at[1] - passed_at[0] >= 0.4
+
+
 def test_waiting_calls_and_responses_have_limits(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(mock().url, timeout=LONG, connections=1, wait_queue=1) as kv:
@@ -252,12 +328,3 @@ def test_no_error_shows_a_token(mock: Mock, address: str, token: str) -> None:
     with pytest.raises((KvorumError, ValueError)) as failure, Kvorum(address.format(mock(413).url), token=token, timeout=LONG) as kv:
         kv.put("k", 1)
     assert "s3cret" not in "".join(traceback.format_exception(failure.value)) + repr(vars(failure.value))
-
-
-def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
-    node = mock(problem(404, "not_found"), "ok")
-    node.script.append(node.hang)
-    with Kvorum(node.url, timeout=2) as kv:
-        lock = kv.lock("report", lease=1, margin=7)
-        assert "not renewed in time" in lock.lost().result(LONG) and not lock.is_held()
-    assert (node.items[1]["ttl"], node.items[1]["ifNoneMatch"], node.items[2]["ifMatch"]) == ("8000ms", "*", "e")

@@ -144,6 +144,11 @@ def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None
         2, "not_a_number", 2, None]
 
 
+def test_a_batch_goes_on_after_values_that_are_too_large(kv: Kvorum, key: str) -> None:
+    outcomes = kv.batch(Operation.put(key, "x" * size) for size in (2 << 20, 20 << 20, 1))
+    assert [outcome.failure and outcome.failure.code for outcome in outcomes] == ["too_large", "too_large", None]
+
+
 def test_a_watch_resumes_from_an_id_and_ends_when_another_thread_closes_it(kv: Kvorum, key: str) -> None:
     with kv.watch(key, all_events=True) as watch:
         since = next(watch).id

@@ -70,6 +70,40 @@ def test_a_mirror_outlives_a_failing_listener_but_not_an_error_event(mock: Mock)
     assert list(mirror) == ["a", "b"] and "forbidden" in mirror.status().reason
 
 
+def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+    seconds = [1000]
+    monkeypatch.setattr("kvorum._mirror.now", lambda: sum(seconds))
+    statuses: list[MirrorStatus] = []
+    node = mock()
+    node.send(event("synced", id="1"))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        mirror = kv.mirror(on_change=lambda *_: seconds.append(10), on_status=statuses.append)
+        node.send(*[put("a", number) + event("synced", id="2") for number in range(4)], put("a", "last"))
+        until(lambda: len(seconds) == 6)
+        assert [(status.is_current, "slow listener" in status.reason) for status in statuses] == [(False, True)]
+        assert not mirror.is_current()
+
+        def catches_up() -> bool:
+            seconds.append(1)
+            node.send(event("synced", id="3"))
+            return statuses[-1].is_current
+
+        until(catches_up)
+
+
+def test_a_mirror_hands_out_copies(mock: Mock) -> None:
+    node = mock()
+    node.send(event("synced", id="1"), put("a", [[1]]), put("b"))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        mirror = kv.mirror(on_change=lambda key, entry: key == "a" and entry and entry.value[0].append("listener"))
+        until(lambda: "b" in mirror)
+    entry = mirror.get_entry("a")
+    assert entry
+    for value in mirror["a"], entry.value, dict(mirror.items())["a"], next(iter(mirror.values())):
+        value[0].append("reader")
+    assert mirror["a"] == [[1]]
+
+
 def test_a_mirror_has_a_limit(mock: Mock) -> None:
     node = mock()
     node.send(event("resync", id="1"), put("a", "x" * 5000), event("synced", id="2"))
