@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.cli.CliTest;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.Session;
+import io.kvorum.cli.transfer.BackupPages;
+import io.kvorum.cli.transfer.Origin;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +62,7 @@ class BackupNodesTest extends CliTest {
             load(nodes, 500);
             ClusterCalls cluster = new ClusterCalls(
                     session, KvClientOptions.of(nodes.url("node1", "")).timeout(Duration.ofSeconds(30)));
-            BackupJob job = new BackupJob(cluster);
+            BackupJob job = new BackupJob(inSmallPages(cluster));
             job.compress = true;
             job.killAt(4);
             assertThatThrownBy(() -> job.toDirectory(directory)).isInstanceOf(BackupJob.Killed.class);
@@ -89,6 +92,22 @@ class BackupNodesTest extends CliTest {
                     .isTrue();
             assertCommandsTakeBothKinds(nodes);
         }
+    }
+
+    /** The size of a full page depends on the node's heap and event loops. */
+    private static BackupPages inSmallPages(BackupPages cluster) {
+        return new BackupPages() {
+            @Override
+            public Supplier<byte[]> backupPage(Request asked) {
+                return cluster.backupPage(new Request(
+                        asked.prefix(), asked.after(), Math.min(90, asked.limit()), asked.known(), asked.upTo()));
+            }
+
+            @Override
+            public Origin origin() {
+                return cluster.origin();
+            }
+        };
     }
 
     private static AtomicLong restartAllAtSecondPage(TestNodes nodes, BackupJob job) {

@@ -64,7 +64,7 @@ class CompactionLagSchedulesTest {
 
         writeEachSecond("delayed", 4);
         long first = keys();
-        assertThat(first).as("one page of each source").isBetween(1L, 2L * Tuning.PAGE_RECORDS);
+        assertThat(first).as("a page of two slices").isBetween(1L, 2L * Tuning.PAGE_RECORDS);
         writeEachSecond("refused", 20);
         assertThat(keys()).isEqualTo(first);
 

@@ -235,7 +235,7 @@ class RepairSchedulesTest {
         KEYS.forEach(key -> script.plant(key, "v", 1, 2, 3));
         script.drop("1>3 transfer|.* digests");
         loseDisk(1);
-        awaitPages(PAGES / 2);
+        awaitPages(PAGES_FROM_DISK / 2 - 1);
         script.drop("1>. transfer|3>2 transfer|.* digests");
         script.pass(CUT_MILLIS);
         loseDisk(3);
