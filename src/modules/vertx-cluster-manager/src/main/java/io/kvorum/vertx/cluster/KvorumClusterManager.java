@@ -95,7 +95,7 @@ public final class KvorumClusterManager implements ClusterManager {
                 })
                 // Behind the events so far, so that getNodes() has the members.
                 .onComplete((ended, failure) ->
-                        events.execute(() -> onContext(joined).complete(ended, failure)));
+                        events.execute(() -> onContext(joined).complete(null, failure)));
     }
 
     @Override

@@ -71,7 +71,8 @@ final class Member {
     /** Reads the store first, so that the first message to an address finds a consumer whose registration has completed. */
     Future<List<RegistrationInfo>> subscriptions(String address) {
         Promise<Void> current = Promise.promise();
-        if (membership.isStoreFailing() || withoutHandlers.contains(address)) {
+        if (withoutHandlers.contains(address)
+                || (membership.isStoreFailing() && !index.get(address).isEmpty())) {
             current.complete();
         } else {
             membership

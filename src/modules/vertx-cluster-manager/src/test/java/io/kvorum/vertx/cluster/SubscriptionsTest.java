@@ -37,6 +37,16 @@ class SubscriptionsTest {
     }
 
     @Test
+    void a_lookup_does_not_wait_for_the_next_round_to_notice_that_the_store_is_back() {
+        sender.isCutOff = true;
+        world.runUntil(sender.member.membership()::isStoreFailing, SimMember.MEMBER_TIMEOUT);
+        cluster.await(consumer.subscribe("orders"));
+        sender.isCutOff = false;
+
+        assertThat(cluster.await(sender.member.subscriptions("orders"))).hasSize(1);
+    }
+
+    @Test
     void lookups_are_answered_during_an_outage() {
         world.unavailable = key -> true;
 
