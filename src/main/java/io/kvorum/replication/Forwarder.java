@@ -226,8 +226,12 @@ public final class Forwarder {
         }
 
         private void failed(Throwable failure) {
-            last = failure;
-            switch (judge(failure)) {
+            Next verdict = judge(failure);
+            // A refusal of this node's own id must not become the answer, because it would blame the client's clock.
+            if (verdict != Next.RESEND) {
+                last = failure;
+            }
+            switch (verdict) {
                 case RESEND -> next();
                 case RETRY -> {
                     if (nodes.poll() == null || (needsPaxos && isLateRefusal(failure))) {

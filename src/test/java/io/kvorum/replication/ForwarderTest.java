@@ -111,6 +111,17 @@ class ForwarderTest {
     }
 
     @Test
+    void client_never_hears_that_an_id_of_this_node_was_refused() {
+        for (FailureCode refusal : List.of(FailureCode.CLOCK_SKEW, FailureCode.ID_TOO_OLD)) {
+            Future<WriteAnswer> write = forwardOrRun(add(ADD), "node1");
+            time.advance(DEADLINE);
+            replicas.failForward(refusal);
+
+            assertThat(failure(write)).isEqualTo(FailureCode.WRITE_QUORUM_UNAVAILABLE);
+        }
+    }
+
+    @Test
     void plain_write_is_not_repeated() {
         WriteRequest put = new WriteRequest("k", Value.text("v"), RequestOptions.NONE, time.nanosIn(DEADLINE), false);
         Future<WriteAnswer> write = forwarder.forward(put, List.of("node1", "node2"), null);
