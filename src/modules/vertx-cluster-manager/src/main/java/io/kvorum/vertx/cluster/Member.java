@@ -70,23 +70,9 @@ final class Member {
 
     /** Reads the store first, so that the first message to an address finds a consumer whose registration has completed. */
     Future<List<RegistrationInfo>> subscriptions(String address) {
-        Promise<Void> current = Promise.promise();
-        if (withoutHandlers.contains(address)
-                || (membership.isStoreFailing() && !index.get(address).isEmpty())) {
-            current.complete();
-        } else {
-            membership
-                    .refresh()
-                    .compose(read -> membership.fetchSubscriptions())
-                    .onComplete(read -> current.tryComplete());
-            scheduler.after(LOOKUP_MILLIS).onComplete(late -> {
-                if (!index.get(address).isEmpty()) {
-                    current.tryComplete();
-                }
-            });
-            scheduler.after(MAX_LOOKUP_MILLIS).onComplete(late -> current.tryComplete());
-        }
-        return current.future().map(now -> {
+        boolean skipsStore =
+                withoutHandlers.contains(address) || (membership.isStoreFailing() && index.contains(address));
+        return (skipsStore ? Future.<Void>succeededFuture() : catchUp(address)).map(now -> {
             index.announce();
             List<RegistrationInfo> found = index.get(address);
             if (found.isEmpty() && withoutHandlers.size() < MAX_WITHOUT_HANDLERS && withoutHandlers.add(address)) {
@@ -94,5 +80,19 @@ final class Member {
             }
             return found;
         });
+    }
+
+    /** Succeeds when the store has been read, or has had its time. */
+    private Future<Void> catchUp(String address) {
+        Promise<Void> ended = Promise.promise();
+        membership.refresh().compose(read -> membership.fetchSubscriptions()).onComplete(read -> ended.tryComplete());
+        scheduler.after(LOOKUP_MILLIS).onComplete(late -> {
+            if (index.contains(address)) {
+                ended.tryComplete();
+            } else if (!ended.future().isComplete()) {
+                scheduler.after(MAX_LOOKUP_MILLIS - LOOKUP_MILLIS).onComplete(later -> ended.tryComplete());
+            }
+        });
+        return ended.future();
     }
 }

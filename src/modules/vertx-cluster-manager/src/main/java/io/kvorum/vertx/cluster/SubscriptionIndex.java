@@ -29,6 +29,10 @@ final class SubscriptionIndex {
         return List.copyOf(byAddress.getOrDefault(address, Set.of()));
     }
 
+    boolean contains(String address) {
+        return byAddress.containsKey(address);
+    }
+
     void add(String address, RegistrationInfo registration) {
         byAddress.merge(address, Set.of(registration), (before, added) -> {
             Set<RegistrationInfo> all = before instanceof LinkedHashSet ? before : new LinkedHashSet<>(before);

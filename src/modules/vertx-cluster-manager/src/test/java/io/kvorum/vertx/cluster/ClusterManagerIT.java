@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.client.KvClientOptions;
 import io.kvorum.embedded.KvorumNode;
 import io.kvorum.recipe.KvLock;
 import io.netty.pkitesting.CertificateBuilder;
@@ -152,6 +153,22 @@ public class ClusterManagerIT {
 
         assertThat(started.get(1).eventBus().request("echo", "hello").await().body())
                 .isEqualTo("hello");
+    }
+
+    @Test
+    void a_manager_takes_client_options_and_serves_only_one_vertx() {
+        echo(join(), "echo").await();
+        KvClientOptions client = KvClientOptions.of("127.0.0.1:" + node.port())
+                .authorities(directory.resolve("ca.pem"))
+                .tokenSupplier(() -> TOKEN);
+        KvorumClusterManager manager = new KvorumClusterManager(
+                client, JsonObject.of("clusterName", settings.getString("clusterName"), "host", "127.0.0.1"));
+
+        Vertx joined = join(manager, false);
+
+        assertThat(joined.eventBus().request("echo", "hello").await().body()).isEqualTo("hello");
+        assertThat(manager.getNodeInfo().host()).isEqualTo("127.0.0.1");
+        assertThatThrownBy(() -> manager.init(started.get(0))).hasMessageContaining("Create one for each");
     }
 
     @Test

@@ -47,6 +47,14 @@ class SubscriptionsTest {
     }
 
     @Test
+    void a_lookup_without_a_known_consumer_ends_although_the_store_does_not_answer() {
+        sender.extraLatency = 60_000;
+
+        assertThat(world.runUntil(sender.member.subscriptions("nobody")::succeeded, 20_000))
+                .isTrue();
+    }
+
+    @Test
     void lookups_are_answered_during_an_outage() {
         world.unavailable = key -> true;
 
