@@ -136,9 +136,9 @@ final class MapCodec {
             return new Value(serialization.serialize(value), SERIALIZED);
         }
         throw new IllegalArgumentException(
-                "A map's keys and values must each be a String, number, Boolean, Character, UUID,"
-                        + " Instant, JsonObject (see JsonObject.mapFrom), JsonArray, Buffer, byte[], ClusterSerializable, or"
-                        + " Serializable and named in allowedClasses, got "
+                "A map takes String, numbers, Boolean, Character, UUID, Instant, JsonObject (see JsonObject.mapFrom),"
+                        + " JsonArray, Buffer, byte[] and ClusterSerializable. For a Serializable class, add its name to"
+                        + " allowedClasses. Expected one of these, got "
                         + (value == null ? "null" : value.getClass().getName()));
     }
 
