@@ -3,9 +3,12 @@ package io.kvorum.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Waits for futures in tests, on a thread that is no event loop. */
 public final class Futures {
@@ -20,6 +23,16 @@ public final class Futures {
         } catch (TimeoutException e) {
             throw new AssertionError("Nothing happened in " + PATIENCE_SECONDS + " s", e);
         }
+    }
+
+    /**
+     * Starts the work on a context, and awaits its result. From the test's thread, a handler may be attached to a response
+     * after its body and end have passed.
+     */
+    public static <T> T awaitOnContext(Vertx vertx, Supplier<Future<T>> work) {
+        Context context = vertx.getOrCreateContext();
+        return await(Future.future(result -> context.runOnContext(
+                now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result))));
     }
 
     /** The future's failure, which must be of this type. */

@@ -1,6 +1,7 @@
 package io.kvorum.client.transport;
 
 import static io.kvorum.testing.Futures.await;
+import static io.kvorum.testing.Futures.awaitOnContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.FakeHttpNode;
@@ -153,7 +154,7 @@ class DiscoveredMembersTest {
 
         for (int i = 0; i < 40; i++) {
             WatchTransport.Connection watch = watches.nodes(prefix).get(0).connection(prefix);
-            await(watch.next().otherwiseEmpty());
+            awaitOnContext(vertx, () -> watch.next().otherwiseEmpty());
         }
 
         assertThat(transport.endpoints().all()).noneMatch(transport.endpoints()::isInTrouble);
@@ -165,11 +166,12 @@ class DiscoveredMembersTest {
         start(vertx, 2);
         awaitEndpoints(2);
         Endpoint member = Endpoint.parse(nodes.get(1).endpoint());
-        assertThat(await(transport.hear(member)).status()).isEqualTo(200);
+        assertThat(awaitOnContext(vertx, () -> transport.hear(member)).status()).isEqualTo(200);
 
         identify(nodes.get(1), "theirs");
 
-        assertThat(await(transport.hear(member).map("passed").otherwise(Throwable::getMessage)))
+        assertThat(awaitOnContext(
+                        vertx, () -> transport.hear(member).map("passed").otherwise(Throwable::getMessage)))
                 .contains("does not identify itself");
     }
 
