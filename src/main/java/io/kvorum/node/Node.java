@@ -1,122 +1,39 @@
 package io.kvorum.node;
 
-import io.kvorum.access.Audit;
-import io.kvorum.bus.NodeBus;
-import io.kvorum.cluster.ClusterClock;
-import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Topology;
-import io.kvorum.config.HttpConfig;
 import io.kvorum.config.IgnoredSettings;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.health.HealthSource;
-import io.kvorum.http.health.WarmUp;
-import io.kvorum.http.internal.TakenCalls;
-import io.kvorum.http.server.ServerLoad;
-import io.kvorum.node.meters.DiskMeters;
-import io.kvorum.node.meters.JvmMeters;
-import io.kvorum.node.meters.MirroringRegistry;
-import io.kvorum.node.meters.QuotaMeters;
-import io.kvorum.node.meters.ReplicationMeters;
-import io.kvorum.node.meters.StorageMeters;
 import io.kvorum.node.settings.ConfigFile;
-import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
-import io.kvorum.node.settings.ReloadedSettings;
-import io.kvorum.node.settings.RequestMemory;
-import io.kvorum.node.state.NodeView;
-import io.kvorum.node.state.StateDirectory;
-import io.kvorum.node.state.StoredState;
-import io.kvorum.node.storage.StorageService;
-import io.kvorum.port.Clock;
-import io.kvorum.port.Entropy;
-import io.kvorum.runtime.FileDisk;
-import io.kvorum.runtime.FileWatch;
-import io.kvorum.runtime.MachineMemory;
-import io.kvorum.runtime.MemoryTrimmer;
-import io.kvorum.runtime.NodeDirectory;
-import io.kvorum.runtime.RocksTables;
-import io.kvorum.runtime.SecureEntropy;
-import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxContexts;
-import io.kvorum.storage.EngineType;
-import io.kvorum.storage.StorageSettings;
-import io.kvorum.storage.quota.Quotas;
-import io.kvorum.tls.Credentials;
-import io.kvorum.tls.NodeCertificates;
-import io.kvorum.version.ConflictPolicy;
-import io.kvorum.version.Level;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.SocketAddress;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running Kvorum node, which locks its data directory and starts and stops its verticles in order. Callable from any
- * thread.
- *
- * <p>The HTTP server starts first, so that liveness checks pass and all other requests get "not ready" while the log is
- * replayed. Storage, the coordinator and snapshots follow, and then the node looks for its cluster.
- *
- * <p>On shutdown, HTTP stops accepting requests and finishes those in flight. Then snapshots stop, and the coordinator
- * drains its event bus requests in the same way. Storage closes last, with a final snapshot and a clean-shutdown
- * marker.
+ * A running Kvorum node, as its owner sees it. It is started once and stopped once, outside the owner's context, and a stop
+ * waits for the start to end. {@link NodeWiring} has its parts. Callable from any thread.
  */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final long LOOK_MILLIS = 1_000;
-
     private final Vertx vertx;
-    private final KvorumConfig config;
+    private final String id;
     private final NodeTimers timers;
-    private final boolean salvage;
-    private final EventLoops loops;
-    private final Clock clock = new SystemClock();
-    private final Entropy entropy = new SecureEntropy();
-    private final NodeState state = new NodeState(clock, this::timeForIds, this::quotasInForce);
-    private final NodeView view;
-    /** The clock for data. Certificates, tokens and signatures use the machine's clock instead. */
-    private final ClusterClock clusterClock;
-
-    private final AccessControl access;
-    /** Null without TLS. */
-    private final NodeCertificates certificates;
-
-    private final TakenCalls taken = new TakenCalls();
-    private final FileWatch files = new FileWatch();
-    /** Null unless the configuration came from a file. */
-    private final ConfigFile configFile;
-
-    private final ReloadedSettings reloaded;
-    private final RequestMemory memory;
+    private final NodeWiring wiring;
     private final Promise<Void> started = Promise.promise();
-    private final Promise<Void> failed = Promise.promise();
     /** It has no context, so that a caller still gets the result after Vert.x has closed. */
     private final Promise<Void> stopped = Promise.promise();
 
@@ -125,22 +42,6 @@ public final class Node {
     private final Context starter;
 
     private final Closeable whenStarterCloses = this::stopIfDeploymentFailed;
-    private final List<String> servers = new ArrayList<>();
-    private final Deque<String> deployed = new ArrayDeque<>();
-    private final PrometheusMeterRegistry registry;
-    private final StorageMeters storageMeters;
-    private final ReplicationMeters replicationMeters;
-    private FileDisk disk;
-    private RocksTables tables;
-    private DiskMeters diskMeters;
-    private volatile ServerLoad load;
-    private HttpVerticle http;
-    private LoopPorts.Shared shared;
-    private List<FrontVerticle> fronts;
-    private volatile CoordinatorVerticle coordinator;
-    private boolean isRestart;
-    private long filesTimer = -1;
-    private long trimTimer = -1;
     private boolean isStopping;
 
     private Node(
@@ -151,27 +52,12 @@ public final class Node {
             NodeTimers timers,
             ConfigFile configFile,
             MeterRegistry applicationMeters) {
+        this.vertx = vertx;
+        this.id = config.node().id();
+        this.timers = timers;
         this.neighbours = VertxNodes.of(vertx);
         this.starter = vertx.getOrCreateContext();
-        this.loops = new EventLoops(vertx, eventLoops);
-        this.vertx = vertx;
-        this.config = config;
-        this.timers = timers;
-        this.salvage = salvage;
-        this.configFile = configFile;
-        this.reloaded = new ReloadedSettings(config);
-        this.memory = new RequestMemory(NodeOptions.heapBytes(config));
-        this.view = new NodeView(config.node().id(), state.node());
-        this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
-        this.registry = applicationMeters == null
-                ? new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)
-                : new MirroringRegistry(applicationMeters, config.node().id());
-        this.storageMeters = new StorageMeters(registry, clock, this::fail);
-        this.replicationMeters = new ReplicationMeters(registry);
-        this.access = new AccessControl(config, clock, registry);
-        this.certificates = config.tls().isOn()
-                ? new NodeCertificates(config, clock, inForce -> Audit.event("certificates", "detail", inForce))
-                : null;
+        this.wiring = new NodeWiring(vertx, config, salvage, eventLoops, timers, configFile, applicationMeters);
     }
 
     /**
@@ -228,7 +114,7 @@ public final class Node {
         }
         Promise<Node> result = VertxContexts.promise(starter);
         apart(vertx, () -> Future.<Void>succeededFuture()
-                        .compose(begun -> startInOrder())
+                        .compose(begun -> wiring.start())
                         .onComplete(started))
                 .map(this)
                 .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)))
@@ -261,279 +147,28 @@ public final class Node {
         return done.future();
     }
 
-    private Future<Void> startInOrder() {
-        List<String> later = config.replicaWarnings();
-        config.warnings().stream().filter(warning -> !later.contains(warning)).forEach(LOG::warn);
-        Path home = Path.of(System.getProperty("user.home"));
-        Path directory =
-                NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
-        NodeOptions.cappedLimits(config, MachineMemory.heapBytes()).forEach(LOG::warn);
-        StorageSettings storage = NodeOptions.storage(config, salvage);
-        if (NodeOptions.hasSurplusHeap(config)) {
-            trimTimer = MemoryTrimmer.start(vertx);
-        }
-        JvmMeters.register(registry);
-        load = new ServerLoad(
-                config.limits(), NodeOptions.isOnDisk(config), loops.ofHttp().size(), memory::bodyBytes, registry);
-        shared = new LoopPorts.Shared(
-                config,
-                timers,
-                clock,
-                clusterClock,
-                entropy,
-                registry,
-                () -> memory.readBytes() / loops.count(),
-                access,
-                certificates);
-        fronts = loops.fronts().stream()
-                .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
-                .toList();
-        Future<?> jsonLoaded = vertx.executeBlocking(Node::loadJsonMapper, false);
-        return vertx.<Void>executeBlocking(this::watchFiles)
-                .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
-                .compose(opened -> listen())
-                .compose(listening -> {
-                    StorageVerticle opening = new StorageVerticle(
-                            storage,
-                            NodeOptions.retention(config),
-                            storage.engine() == EngineType.MEMORY ? disk::overwrittenBy : (loop, owner) -> disk,
-                            tables,
-                            clusterClock,
-                            entropy,
-                            storageMeters,
-                            diskMeters);
-                    return deploy(opening)
-                            .compose(recovered -> followQuotas(opening))
-                            .map(inForce -> opening.service())
-                            .onSuccess(service -> memory.watch(service::takenMemory))
-                            .onSuccess(service -> view.watch(service::writeProgress));
-                })
-                .compose(recovered -> vertx.executeBlocking(() -> newCoordinator(recovered)))
-                .compose(made -> inOrder(loops.fronts(), loop -> deploy(fronts.get(loop - 1), loop, deployed::push))
-                        .map(made))
-                .compose(this::deploy)
-                .compose(deployed -> deploy(new SnapshotVerticle(
-                        config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
-                .compose(deployed -> jsonLoaded)
-                .compose(loaded -> coordinator.open(this::loseCluster))
-                .onSuccess(ready -> becomeReady());
-    }
-
-    /**
-     * The first use of Vert.x's JSON loads hundreds of classes, which takes seconds on a fraction of a core. On an event loop, that would
-     * make the node miss its peers' calls and refuse the writes that waited.
-     */
-    private static JsonObject loadJsonMapper() {
-        return new JsonObject(JsonObject.of("list", JsonArray.of(1L, "text")).toBuffer());
-    }
-
-    private void becomeReady() {
-        if (isRestart) {
-            view.serving().requireWarmUp(new WarmUp(clock, JvmMeters::compilerMillis, timers.warmUpMillis()));
-        }
-        state.enter(HealthSource.Status.UP);
-        ConsoleUrl.of(config, port()).ifPresent(url -> LOG.info("The console is at {}", url));
-    }
-
-    /**
-     * Passes the quotas, and every later change to them, to storage. Completes when the initial quotas are in force.
-     */
-    private Future<Void> followQuotas(StorageVerticle storage) {
-        view.watchQuotas(storage.service()::quotas);
-        QuotaMeters meters = new QuotaMeters(registry);
-        Promise<Void> first = VertxContexts.promise(vertx.getOrCreateContext());
-        reloaded.listenToQuotas(all -> storage.setQuotas(all)
-                .onComplete(
-                        inForce -> {
-                            meters.show(inForce);
-                            first.tryComplete();
-                        },
-                        first::tryFail));
-        return first.future();
-    }
-
-    private Future<Void> listen() {
-        Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
-        return inOrder(loops.ofHttp(), loop -> {
-            http = new HttpVerticle(
-                    loop, address, config, timers, clock, registry, state, view, taken, load, access, certificates);
-            return deploy(http, loop, servers::add);
-        });
-    }
-
-    private static Future<Void> inOrder(List<Integer> loops, IntFunction<Future<Void>> step) {
-        Future<Void> done = Future.succeededFuture();
-        for (int loop : loops) {
-            done = done.compose(before -> step.apply(loop));
-        }
-        return done;
-    }
-
-    /** Reads the files that the settings name, and starts to poll them for changes. */
-    private Void watchFiles() {
-        if (certificates == null) {
-            NodeCertificates.showNone(registry);
-        } else {
-            certificates.watch(files, Credentials.bestEngine(), registry);
-        }
-        access.watch(files, vertx);
-        if (configFile != null) {
-            reloaded.watch(files, configFile);
-        }
-        StartingAccess.requireShut(config, access);
-        if (config.isGuarded()) {
-            StartingAccess.audit(config);
-        }
-        Gauge.builder("kvorum.files.stale", files, FileWatch::stale)
-                .description("Certificate, account or secret files that failed to reload")
-                .register(registry);
-        if (!files.isEmpty()) {
-            filesTimer = vertx.setPeriodic(LOOK_MILLIS, now -> {
-                access.audit().closePeriod();
-                files.lookInBackground();
-                if (certificates != null) {
-                    vertx.executeBlocking(Executors.callable(certificates::checkDates));
-                }
-            });
-        }
-        return null;
-    }
-
-    private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
-        StateDirectory directory = new StateDirectory(disk, clock, salvage);
-        StoredState stored = StoredState.read(directory, entropy, config, address(), recovered);
-        if (stored.topology() == null || stored.topology().layout().quorum() == null) {
-            config.replicaWarnings().forEach(LOG::warn);
-        }
-        isRestart = stored.topology() != null;
-        requireReachable(stored.topology());
-        StartingAccess.requireProof(config, access, stored.topology());
-        coordinator = new CoordinatorVerticle(
-                shared, reloaded, stored, address(), view, replicationMeters, load.followers(), fronts);
-        return coordinator;
-    }
-
-    /**
-     * Refuses to start a cluster member without an HTTP port. The disk may list other members even if the configuration
-     * names no peers.
-     */
-    private void requireReachable(Topology known) {
-        if (!config.http().listens() && known != null && known.memberIds().size() > 1) {
-            throw new IllegalStateException(
-                    "http.port is " + HttpConfig.NO_PORT + " (disabled), but this node belongs to a cluster (members: "
-                            + String.join(", ", known.memberIds())
-                            + "). Set a port so that the other members can reach it");
-        }
-    }
-
-    /** Fails a new node that had already reported ready, and was then refused by the cluster that it found. */
-    private void loseCluster(Throwable cause) {
-        LOG.error("Node {} cannot continue: {}", config.node().id(), cause.getMessage());
-        fail(cause);
-    }
-
-    /**
-     * Reports a fatal error, and refuses requests at once, because an embedding application may take a while to stop
-     * the node.
-     */
-    private void fail(Throwable cause) {
-        state.enter(HealthSource.Status.STOPPING);
-        if (coordinator != null) {
-            coordinator.shut();
-        }
-        failed.tryFail(cause);
-    }
-
-    private Void openDisk(Path directory) {
-        for (Path unused : NodeDirectory.unusedBeside(directory)) {
-            LOG.info(
-                    "Node {} is starting with no data, but {} contains data for {}. Check whether node.id was changed",
-                    directory.getFileName(),
-                    unused,
-                    unused.getFileName());
-        }
-        disk = FileDisk.open(directory);
-        tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));
-        LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
-        diskMeters =
-                new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
-        view.watchSetAside(() -> diskMeters.setAside(directory.toAbsolutePath().normalize()));
-        return null;
-    }
-
-    private Quotas quotasInForce() {
-        return view.quotas();
-    }
-
-    private long timeForIds() {
-        Levels levels = view.levels();
-        boolean takesIds = config.conflicts() == ConflictPolicy.LWW
-                && levels != null
-                && levels.own().uses() >= Level.RETRYABLE_WRITES.number()
-                && !clusterClock.state().isTimeUnknown();
-        return takesIds ? clusterClock.fastestMillis() : 0;
-    }
-
-    /** Returns the address at which other nodes reach this node. It is known once the HTTP server listens. */
-    private String address() {
-        return config.http().advertisedAddress(port());
-    }
-
-    private Future<Void> deploy(VerticleBase verticle) {
-        return deploy(verticle, NodeBus.HOME_LOOP, deployed::push);
-    }
-
-    private Future<Void> deploy(VerticleBase verticle, int loop, Consumer<String> remember) {
-        if (state.status() == HealthSource.Status.STOPPING) {
-            return Future.failedFuture(new IllegalStateException("A shutdown is in progress"));
-        }
-        return loops.deploy(verticle, loop).map(id -> {
-            remember.accept(id);
-            return null;
-        });
-    }
-
-    /**
-     * Undeploys the HTTP servers first, because their requests in flight need the other verticles. The others follow in
-     * reverse order of deployment.
-     */
-    private Future<Void> undeployAll() {
-        vertx.cancelTimer(filesTimer);
-        vertx.cancelTimer(trimTimer);
-        return Future.join(servers.stream().map(vertx::undeploy).toList())
-                .transform(closed -> undeployRest(closed.cause()));
-    }
-
-    private Future<Void> undeployRest(Throwable failure) {
-        if (deployed.isEmpty()) {
-            return failure == null ? Future.succeededFuture() : Future.failedFuture(failure);
-        }
-        return vertx.undeploy(deployed.poll())
-                .transform(done -> undeployRest(failure == null ? done.cause() : failure));
-    }
-
     /**
      * Returns the HTTP server's actual port, which differs from a configured port of 0. Returns -1 if there is no
      * server.
      */
     public int port() {
-        return http.actualPort();
+        return wiring.port();
     }
 
     /** Returns the ids of the known members, including this node. Call this only after the node has started. */
     public List<String> memberIds() {
-        Topology known = view.topology();
-        return known.equals(Topology.NONE) ? List.of(config.node().id()) : known.memberIds();
+        Topology known = wiring.topology();
+        return known.equals(Topology.NONE) ? List.of(id) : known.memberIds();
     }
 
     /** Returns a future that fails if the node cannot continue, for example after a failed fsync. It never succeeds. */
     public Future<Void> failure() {
-        return failed.future();
+        return wiring.failure();
     }
 
     /** Succeeds while the node accepts requests, like {@code /health/ready}, and otherwise fails with the reason. */
     public Future<Void> ready() {
-        HealthSource.Status status = state.status();
+        HealthSource.Status status = wiring.status();
         if (status == HealthSource.Status.UP) {
             return Future.succeededFuture();
         }
@@ -560,45 +195,27 @@ public final class Node {
     public synchronized Future<Void> stop() {
         if (!isStopping) {
             isStopping = true;
-            if (load != null) {
-                load.stopListening();
-            }
-            state.enter(HealthSource.Status.STOPPING);
-            LOG.info("Node {} is stopping", config.node().id());
-            if (coordinator != null && !started.future().isComplete()) {
-                coordinator.giveUp();
+            wiring.refuseRequests();
+            LOG.info("Node {} is stopping", id);
+            if (!started.future().isComplete()) {
+                wiring.giveUpStarting();
             }
             // Wait for startup to end. A half-deployed verticle could not be undeployed, and would use the disk after
             // the lock is released.
-            started.future().transform(ended -> apart(vertx, this::stopInOrder)).onComplete(stopped);
+            started.future()
+                    .transform(ended -> apart(vertx, () -> wiring.stop().andThen(done -> release())))
+                    .onComplete(stopped);
         }
         return stopped.future();
-    }
-
-    private Future<Void> stopInOrder() {
-        return undeployAll()
-                .transform(result -> vertx.<Void>executeBlocking(this::closeDisk)
-                        .compose(closed -> result.succeeded()
-                                ? Future.<Void>succeededFuture()
-                                : Future.failedFuture(result.cause())))
-                .andThen(ended -> release());
     }
 
     /** The id is freed last, because its next node registers meters of the same names. */
     private void release() {
         try {
             VertxContexts.removeCloseHook(starter, whenStarterCloses);
-            registry.close();
+            wiring.closeMeters();
         } finally {
-            neighbours.remove(config.node().id());
+            neighbours.remove(id);
         }
-    }
-
-    private Void closeDisk() throws Exception {
-        if (disk != null) {
-            tables.close();
-            disk.close();
-        }
-        return null;
     }
 }

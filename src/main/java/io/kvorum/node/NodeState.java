@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A node's lifecycle status, as health checks see it. Written by {@link Node}, and readable from any thread. */
+/** A node's lifecycle status, as health checks see it. Written by {@link NodeWiring}, and readable from any thread. */
 final class NodeState implements HealthSource {
     private final Clock clock;
     private final LongSupplier timeForIds;
