@@ -4,7 +4,7 @@ import { checkOptions, RejectedError } from './errors.js';
 import { stringify } from './json.js';
 import { Entry } from './operations.js';
 import { now } from './time.js';
-import { Follower, HEARTBEAT, SILENCE } from './watch.js';
+import { Follower, SILENCE } from './watch.js';
 
 /**
  * A mirror that is not current has a reason, and catches up by itself unless it has ended.
@@ -16,6 +16,8 @@ import { Follower, HEARTBEAT, SILENCE } from './watch.js';
  * }} MirrorOptions
  */
 
+// The usual time between a node's synced events.
+const SYNCED_INTERVAL = 3500;
 const LOADING = 'The keys are being loaded';
 const OVERDUE = `The mirror is over ${SILENCE / 1000} seconds behind. Check for a slow listener`;
 
@@ -134,9 +136,9 @@ export class Mirror {
     if (type === 'resync') this.#unnamed = new Set(this.#entries.keys());
     if (type === 'synced') {
       for (const gone of this.#unnamed) await this.#set(gone, undefined);
-      // A mirror that was idle for a second has no backlog. Otherwise all time in listeners beyond a heartbeat counts as lag.
+      // A mirror that was idle for a second has no backlog. Otherwise all time in listeners beyond the interval counts as lag.
       const idle = now() - this.#idleSince;
-      this.#syncedAt = idle >= 1000 ? now() : Math.min(now(), this.#syncedAt + idle + HEARTBEAT);
+      this.#syncedAt = idle >= 1000 ? now() : Math.min(now(), this.#syncedAt + idle + SYNCED_INTERVAL);
       this.#idleSince = now();
     }
     const wasCurrent = this.#status.isCurrent;

@@ -24,9 +24,8 @@ import { Broken, Exchange } from './transport.js';
  * @property {KvorumError} [problem]
  */
 
-/** A node says at least this often whether the watch is current. */
-export const HEARTBEAT = 5000;
-export const SILENCE = 3 * HEARTBEAT;
+/** A node says at least every 5 seconds whether the watch is current. */
+export const SILENCE = 15_000;
 // A node may need half a minute to load a large prefix.
 const MAX_STALE_IN_A_ROW = 6;
 

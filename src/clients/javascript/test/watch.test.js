@@ -71,12 +71,12 @@ test('a watch can be closed before it has begun', async (t) => {
 
 test('a mirror is not current while its events are queued behind a slow listener', async (t) => {
   const [node, pass, synced] = [await mock(t), stopClock(t), event('synced', {}, '1')];
-  // Each of the four changes takes 6 seconds longer than a heartbeat, and the next two heartbeats make up for 10.
+  // Each change takes 5.2 seconds longer than the time between synced events, and the next two of those make up for 7.
   node.stream = [[synced, ...['a', 'b', 'c', 'd'].map((key) => put(key) + synced), synced, synced, put('end')].join('')];
   /** @type {unknown[]} */
   const news = [];
   await new Promise((resolve) => void connect(t, [node]).mirror('', {
-    onChange: (key) => (key === 'end' ? resolve(key) : news.push(key) && pass(11_000)),
+    onChange: (key) => (key === 'end' ? resolve(key) : news.push(key) && pass(8700)),
     onStatus: ({ isCurrent }) => news.push(isCurrent),
   }));
   assert.deepEqual(news, ['a', 'b', 'c', false, 'd', true]);

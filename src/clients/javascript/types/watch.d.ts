@@ -12,9 +12,8 @@
  * @property {string} [id]
  * @property {KvorumError} [problem]
  */
-/** A node says at least this often whether the watch is current. */
-export const HEARTBEAT: 5000;
-export const SILENCE: number;
+/** A node says at least every 5 seconds whether the watch is current. */
+export const SILENCE: 15000;
 /** Parses server-sent events. Their lines end only at CR and LF, and not at U+2028 and its like in a value. */
 export class EventParser {
     /** @param {number} limit */

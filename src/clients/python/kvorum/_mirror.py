@@ -20,8 +20,8 @@ from ._watch import SILENCE, Follower, WatchEvent
 
 _log = logging.getLogger("kvorum")
 
-# The most seconds between a node's synced events.
-_SYNCED_INTERVAL = 5
+# The usual seconds between a node's synced events.
+_SYNCED_INTERVAL = 3.5
 _BEHIND = f"The mirror last synchronized over {SILENCE} seconds ago. Check for a slow listener"
 
 

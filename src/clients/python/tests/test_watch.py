@@ -71,15 +71,16 @@ def test_a_mirror_outlives_a_failing_listener_but_not_an_error_event(mock: Mock)
 
 
 def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
-    seconds = [1000]
+    seconds = [1000.0]
     monkeypatch.setattr("kvorum._mirror.now", lambda: sum(seconds))
     statuses: list[MirrorStatus] = []
     node = mock()
     node.send(event("synced", id="1"))
     with Kvorum(node.url, timeout=LONG) as kv:
-        mirror = kv.mirror(on_change=lambda *_: seconds.append(10), on_status=statuses.append)
-        node.send(*[put("a", number) + event("synced", id="2") for number in range(4)], put("a", "last"))
-        until(lambda: len(seconds) == 6)
+        # Each change takes only a second longer than the time between a node's synced events.
+        mirror = kv.mirror(on_change=lambda *_: seconds.append(4.5), on_status=statuses.append)
+        node.send(*[put("a", number) + event("synced", id="2") for number in range(16)], put("a", "last"))
+        until(lambda: len(seconds) == 18)
         assert [(status.is_current, "slow listener" in status.reason) for status in statuses] == [(False, True)]
         assert not mirror.is_current()
 

@@ -7,8 +7,11 @@ import java.util.concurrent.TimeUnit;
  * events, so an event that is applied now may have been sent long ago.
  */
 final class ListenerLag {
-    /** The maximum interval between a node's {@code synced} events. Any time that listeners take beyond it is lag. */
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /**
+     * The usual interval between a node's {@code synced} events. Any time that listeners take beyond it is lag. With the
+     * longest interval here, the lag of a slightly slow listener would grow unnoticed.
+     */
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
 
     /** A consumer that was idle for this long has no backlog. */
     private static final long CAUGHT_UP_NANOS = TimeUnit.SECONDS.toNanos(1);

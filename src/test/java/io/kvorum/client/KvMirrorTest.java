@@ -102,14 +102,27 @@ class KvMirrorTest {
     void a_mirror_whose_listener_falls_behind_is_not_current_by_a_synced_that_has_waited() {
         hear("resync", "synced");
         mirror.onChange(change -> clock.advanceMillis(10_000));
-        // A node sends each pair within 5 seconds, so the last has waited for at least 20.
-        for (int i = 0; i < 4; i++) {
+        // A node sends a pair every 3.5 seconds, so the last has waited for 19.5.
+        for (int i = 0; i < 3; i++) {
             hear("put a " + i, "synced");
         }
         assertThat(mirror.status().reason()).contains("listener");
 
-        hear("synced");
+        hear("synced", "synced");
         assertThat(states).containsExactly(State.CURRENT, State.STALE, State.CURRENT);
+    }
+
+    @Test
+    void the_lag_of_a_listener_that_is_only_a_little_too_slow_adds_up() {
+        hear("resync", "synced");
+        mirror.onChange(change -> clock.advanceMillis(4_500));
+        for (int i = 0; i < 15; i++) {
+            hear("put a " + i, "synced");
+        }
+        assertThat(mirror.isCurrent()).isTrue();
+
+        hear("put a last", "synced");
+        assertThat(mirror.isCurrent()).isFalse();
     }
 
     @Test

@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 public final class Watches implements Subsystem, TopologyListener {
     /**
      * The interval between marks, in ticks of half a second. Together with a mark's wait for slow members, it stays
-     * below {@link Follower#SILENCE_NANOS}.
+     * below {@link Follower#SILENCE_NANOS}. The clients' mirrors estimate their lag from it.
      */
     private static final int TICKS_BETWEEN_MARKS = 7;
     /**
