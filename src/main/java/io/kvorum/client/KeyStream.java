@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -116,7 +117,7 @@ public final class KeyStream implements ReadStream<KeyEntry> {
     }
 
     private KeyStream then(Runnable change) {
-        if (Vertx.currentContext() == context) {
+        if (VertxContexts.isRunningOn(context)) {
             change.run();
             deliver();
         } else {

@@ -75,6 +75,16 @@ class KeyStreamTest {
         return new KeyPage(entries, to < keys ? "" + (to - 1) : null);
     }
 
+    @Test
+    void a_stream_that_is_started_from_a_blocking_task_delivers_on_the_event_loop() {
+        KeyStream stream = stream(1);
+        Promise<Boolean> isOnLoop = Promise.promise();
+
+        await(context.executeBlocking(() -> stream.handler(entry -> isOnLoop.complete(Context.isOnEventLoopThread()))));
+
+        assertThat(await(isOnLoop.future())).isTrue();
+    }
+
     private void listen(KeyStream stream) {
         listen(stream, key -> {});
     }

@@ -95,11 +95,11 @@ final class DiscoveredMembers {
                 .compose(response -> {
                     transport.heard(member, response.headers(), sentNanos);
                     checked.put(request.connection(), expected);
+                    // The pool first takes the connection back, so that the request does not open another.
                     return response.end().compose(ended -> nextTurn());
                 });
     }
 
-    /** Lets the pool take the connection back, so that the request does not open another. */
     private Future<Void> nextTurn() {
         Promise<Void> turn = VertxContexts.promise(transport.vertx().getOrCreateContext());
         transport.vertx().runOnContext(now -> turn.complete());
@@ -116,8 +116,9 @@ final class DiscoveredMembers {
                 .setConnectTimeout(millis)
                 .setIdleTimeout(millis);
         call.headers().forEach(options::putHeader);
-        // The request is opened inside compose, because a closed client throws.
-        return Future.succeededFuture()
+        // Any thread may start a refresh, but Web Client is confined to a context. A closed client throws inside
+        // compose.
+        return nextTurn()
                 .compose(now -> transport.byWebClient(opened -> transport.request(member, opened), options, null))
                 .compose(response -> response.statusCode() == 200
                         ? Future.succeededFuture(call.parser()

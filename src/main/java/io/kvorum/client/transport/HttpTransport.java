@@ -290,7 +290,7 @@ public final class HttpTransport {
 
     private <T> Future<T> start(RetryingCall<T> call) {
         Context context = vertx.getOrCreateContext();
-        if (context == Vertx.currentContext()) {
+        if (VertxContexts.isRunningOn(context)) {
             call.start();
         } else {
             context.runOnContext(v -> call.start());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.client.FakeHttpNode;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.PutOptions;
+import io.kvorum.client.failover.NodeRanges;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.http.HttpRequests;
 import io.kvorum.client.http.Payload;
@@ -22,6 +23,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.junit5.VertxExtension;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -69,6 +72,24 @@ class RetryingCallTest {
     @Test
     void a_write_that_has_time_for_a_repeat_holds_up_later_writes() {
         assertThat(turnOfNextWriteAfterLosing(1)).isEqualTo(Turn.WAIT);
+    }
+
+    @Test
+    void a_call_from_a_blocking_task_begins_on_the_event_loop() {
+        Promise<Boolean> isOnLoop = Promise.promise();
+        Payload<?> payload = new SinglePayload<>(NodeRanges.REQUEST, Payload.Policy.ONCE);
+        InvocationHandler spy = (proxy, method, arguments) -> {
+            if (method.getName().equals("takeTurn")) {
+                isOnLoop.tryComplete(Context.isOnEventLoopThread());
+            }
+            return method.invoke(payload, arguments);
+        };
+        Payload<?> observed =
+                (Payload<?>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Payload.class}, spy);
+
+        await(context.executeBlocking(() -> transport.send(observed, null, TIMEOUT)));
+
+        assertThat(await(isOnLoop.future())).isTrue();
     }
 
     private Turn turnOfNextWriteAfterLosing(int bytes) {
