@@ -61,7 +61,9 @@ final class Acquisition {
 
     /** What is left of the wait. */
     long leftMillis() {
-        Duration left = options.maxWait().minusNanos(loop.clock().nanoTime() - startNanos);
+        // Only whole milliseconds count as spent, so that the wait never ends early.
+        long spentMillis = TimeUnit.NANOSECONDS.toMillis(loop.clock().nanoTime() - startNanos);
+        Duration left = options.maxWait().minusMillis(spentMillis);
         return cancelled ? 0 : Math.max(0, TimeUnit.MILLISECONDS.convert(left));
     }
 

@@ -49,7 +49,8 @@ final class Waiting implements AutoCloseable {
             }
             members.requireAccess(now::isSilent);
             AwaitedTasks tasks = now.mayRunTasks() ? session.await(members.tasks()) : AwaitedTasks.NONE;
-            boolean isOver = isOver(tasks);
+            // It takes two looks to tell that a change is stuck, however long the first one took.
+            boolean isOver = isOver(tasks) && before != null;
             if (now.isStuck() && (before == null || !before.isStuck())) {
                 lastChance = session.vertx()
                         .timer(
