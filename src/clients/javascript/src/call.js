@@ -16,7 +16,7 @@ import { parse, randomHex } from './json.js';
 import { Outcome } from './operations.js';
 import { after, backoff, millis, now, onAbort, wait } from './time.js';
 import { Broken, Exchange } from './transport.js';
-import { MAX_REFUSED_IDS, REFUSED_ID, Write } from './writes.js';
+import { isUnrepeatable, MAX_REFUSED_IDS, REFUSED_ID, Write } from './writes.js';
 
 /** @import { Endpoint } from './endpoints.js' */
 /** @import { Json } from './errors.js' */
@@ -116,8 +116,8 @@ export class Call {
   #freeSlot = () => {};
   /** @type {Record<string, string>} */
   #headers = { 'X-Request-Id': randomHex() };
-  /** @type {Set<Exchange>} */
-  #open = new Set();
+  /** @type {Map<Exchange, Promise<unknown>>} */
+  #open = new Map();
   /** @type {Set<Endpoint>} */
   #blamed = new Set();
   /** @type {Map<string, string>} */
@@ -159,7 +159,7 @@ export class Call {
       else if (thrown !== this) throw thrown;
     } finally {
       cleanups.forEach((cleanup) => cleanup());
-      this.#open.forEach((attempt) => this.#abort(attempt));
+      this.#open.forEach((_, attempt) => this.#abort(attempt));
       this.#pending().forEach((request) => request.end(failure ?? this.#summary()));
       this.#freeSlot();
     }
@@ -208,11 +208,11 @@ export class Call {
       const delay = Math.max(0, ...this.#writes().map((write) => write.delay()));
       if (delay) await this.#wait(null, delay);
       this.#end.signal.throwIfAborted();
-      if (this.#open.size === MAX_OPEN_ATTEMPTS) this.#abort([...this.#open][0]);
+      if (this.#open.size === MAX_OPEN_ATTEMPTS) this.#abort([...this.#open.keys()][0]);
       this.#untried = this.#untried.filter((endpoint) => endpoint !== target);
       const attempt = new Exchange(transport, target, this.#end.signal);
-      this.#open.add(attempt);
       const ended = this.#attempt(attempt);
+      this.#open.set(attempt, ended);
       target = await this.#hedge(attempt, ended) ?? await this.#retry(attempt, await ended);
     }
   }
@@ -242,7 +242,7 @@ export class Call {
     const overdue = 2.5 * endpoint.patience() * 2 ** this.#hedges + this.#uploadTime(SLOW_LINE);
     while (!await this.#wait(ended, 50)) {
       const quiet = now() - attempt.activeAt;
-      if (quiet < endpoint.patience() / 2) continue;
+      if (quiet < endpoint.patience() / 2 || !this.#open.has(attempt)) continue;
       transport.suspect(endpoint, 250);
       if (!this.#writes().every((write) => write.canRepeat())) {
         if (endpoint.silent) this.#freeSlot();
@@ -304,6 +304,7 @@ export class Call {
   async #attempt(attempt) {
     const { endpoint } = attempt;
     let requests = this.#pending();
+    /** @type {(Json | KvorumError)[]} */
     let results;
     try {
       await this.#probeFirst(attempt);
@@ -321,8 +322,13 @@ export class Call {
     this.#open.delete(attempt);
     /** @type {KvorumError | undefined} */
     let failure;
-    for (const [index, request] of requests.entries()) {
-      const result = results[index];
+    const answers = requests.map((request, index) => ({ request, result: results[index], isLost: isUnrepeatable(results[index]) }));
+    for (const { request, result, isLost } of answers.sort((one, other) => Number(one.isLost) - Number(other.isLost))) {
+      if (isLost && this.#open.size) {
+        // Nodes cannot replay every response, such as a large taken value. An open attempt may still bring it.
+        await Promise.allSettled(this.#open.values());
+        if (!this.#pending().length) return undefined;
+      }
       if (!request.result) request.judge(attempt, result);
       if (!request.result && result instanceof KvorumError && (!failure || REFUSED_ID.includes(failure.code))) failure = result;
     }

@@ -31,6 +31,12 @@ export function packed(timestamp) {
   return BigInt(time) << 16n | BigInt(counter);
 }
 
+/**
+ * Whether a node says that no further attempt can find out the outcome.
+ * @param {unknown} result
+ */
+export const isUnrepeatable = (result) => result instanceof UnknownOutcomeError && result.problem.repeatable === false;
+
 const text = (/** @type {bigint} */ timestamp) => `${timestamp >> 16n}.${String(timestamp & 0xFFFFn).padStart(5, '0')}`;
 const latest = (/** @type {bigint[]} */ timestamps) => timestamps.reduce((one, other) => (one > other ? one : other), 0n);
 // Bun, Deno and Electron also claim to be Node, but have their own fetch.
@@ -153,9 +159,9 @@ export class Write {
    * @param {object} attempt @param {import('./errors.js').KvorumError} failure
    */
   failed(attempt, failure) {
-    const { code, problem } = failure;
+    const { code } = failure;
     const isLatest = this.#isLatest(attempt);
-    if (failure instanceof UnknownOutcomeError) return isLatest && (!this.#id || problem.repeatable === false);
+    if (failure instanceof UnknownOutcomeError) return isLatest && (!this.#id || isUnrepeatable(failure));
     const badTime = this.#id !== '' && BAD_TIME.includes(code);
     if (badTime) {
       this.#refusedIds++;

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { ConditionFailedError, Operation, RejectedError, UnavailableError, UnknownOutcomeError } from 'kvorum';
 import { parse, stringify } from '../src/json.js';
+import { wait } from '../src/time.js';
 import { packed, WriteIds } from '../src/writes.js';
 import { connect, mock, problem, stopClock, until } from './support.js';
 
@@ -31,9 +32,21 @@ function connectAsBrowser(t, nodes, settings) {
   }
 }
 
+/**
+ * A lease also ends by the wall clock. The result moves the monotonic clock on.
+ * @param {import('node:test').TestContext} t
+ */
+function stopBothClocks(t) {
+  const wall = Date.now();
+  t.mock.method(Date, 'now', () => wall);
+  return stopClock(t);
+}
+
 for (const loss of ['drop', 'cut', 502, 200, problem(504, 'outcome_unknown')]) {
   test(`an add is repeated with its id, by the cluster's clock, after ${inspect(loss, { depth: -1 })}`, async (t) => {
     const [one, two] = [await mock(t, loss), await mock(t)];
+    // The first request also loads fetch, which can take long enough for a hedge.
+    stopClock(t);
     const before = one.millis();
     assert.equal(await connect(t, [one, two]).add('k'), 1);
     const [[first], [repeat]] = [one.items, two.items];
@@ -197,6 +210,13 @@ test('a large put on a half-open connection is repeated', async (t) => {
   assert.deepEqual(node.items.map((item) => item.id), Array(2).fill(node.items[0].id));
 });
 
+test('a take waits for its first attempt when the nodes cannot replay the value', async (t) => {
+  const two = await mock(t, problem(504, 'outcome_unknown', { repeatable: false }));
+  const one = await mock(t, () => until(() => two.items.length).then(() => wait(null, 300)).then(() => 'ok'));
+  assert.equal(await connect(t, [one, two]).take('k'), 1);
+  assert.deepEqual([one.items.length, two.items.length], [1, 1]);
+});
+
 test('a bad signal is refused, and blocks neither the key nor the client', async (t) => {
   const kv = connect(t, [await mock(t)]);
   /** @type {any} */
@@ -356,7 +376,10 @@ test('no error shows a token', async (t) => {
 
 test('a lock is lost when its lease cannot be renewed', async (t) => {
   const node = await mock(t, problem(404, 'not_found'), 'ok', 'hang');
+  const pass = stopBothClocks(t);
   const lock = await connect(t, [node]).lock('report', { lease: 1000, margin: 7000 });
+  await until(() => node.items.length > 2);
+  pass(1000);
   assert.match(await lock.lost(), /not renewed in time/);
   assert(!lock.isHeld() && lock.signal.aborted);
   assert.deepEqual([node.items[1].ttl, node.items[1].ifNoneMatch, node.items[2].ifMatch], ['8000ms', '*', 'e']);
@@ -366,9 +389,12 @@ test('a renewal without an id leaves a node that hangs, well within the lease', 
   const node = await mock(t, MISSING, 'ok', 'hang', 'ok');
   /** @type {import('kvorum').LockOptions} */
   const options = { lease: 3000 };
+  stopBothClocks(t);
+  const timers = t.mock.method(globalThis, 'setTimeout');
   const lock = await connect(t, [node], { retryWrites: false }).lock('report', options);
   await until(() => node.items.length > 3 || !lock.isHeld());
-  assert(lock.isHeld());
+  // The hanging renewal was given a quarter of the lease.
+  assert(lock.isHeld() && timers.mock.calls.some(({ arguments: [, delay] }) => delay === 750));
 });
 
 test('a client that keeps a lock busy pauses after three seconds', async (t) => {

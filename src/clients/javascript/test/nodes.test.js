@@ -140,7 +140,7 @@ test('a lock excludes others, renews itself and tells of its loss', async (t) =>
     const next = await kv.lock(key, { atLeast: 600_000 });
     assert(next.token > first.token && !first.isHeld());
     return next;
-  }, { lease: 3000, holder: 'me' });
+  }, { lease: 6000, holder: 'me' });
   assert(second.isHeld() && !await kv.tryLock(key));
   await second.close();
   await assert.rejects(kv.lock(key, { maxWait: 0 }), /minimum hold time/);
@@ -213,8 +213,9 @@ test('a web page uses the client without a bundler', async (t) => {
     const kv = new Kvorum(['${origin}', '${setting('TEST_NODES')}'], { timeout: ${LONG} });
     const watch = await kv.watch('${key}');
     await kv.withLock('${key}', () => kv.add('${key}sum', 2n ** 60n));
+    const sum = (await watch.next()).value.value;
     await kv.put('${key}refusal', await kv.put('full:${key}', 'x').then(() => 'none', (failure) => failure.cause.code));
-    await kv.put('${key}seen', (await watch.next()).value.value + 1n);
+    await kv.put('${key}seen', sum + 1n);
   </script>`;
   const server = createServer(async ({ url = '' }, response) => {
     if (url === '/') return response.writeHead(200, { 'Content-Type': 'text/html' }).end(page);

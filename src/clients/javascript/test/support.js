@@ -57,7 +57,8 @@ export function connect(t, nodes = setting('TEST_NODES'), settings = {}) {
  * @param {TestContext} t
  */
 export function stopClock(t) {
-  let time = performance.now();
+  // With a fraction, a sum of whole milliseconds could be rounded down.
+  let time = Math.ceil(performance.now());
   t.mock.method(performance, 'now', () => time);
   return (/** @type {number} */ millis) => void (time += millis);
 }

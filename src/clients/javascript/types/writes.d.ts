@@ -5,6 +5,7 @@
 export function packed(timestamp: string): bigint;
 export const REFUSED_ID: string[];
 export const MAX_REFUSED_IDS: 3;
+export function isUnrepeatable(result: unknown): boolean;
 /** The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock. */
 export class WriteIds {
     knowsTime: boolean;

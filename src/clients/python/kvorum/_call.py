@@ -19,7 +19,7 @@ from ._operations import Entry, Operation, to_json
 from ._queues import Turn
 from ._time import backoff, now
 from ._transport import Broken, Exchange, Transport, cancel
-from ._writes import MAX_REFUSED_IDS, REFUSED_ID, Write
+from ._writes import MAX_REFUSED_IDS, REFUSED_ID, Write, is_unrepeatable
 
 _MAX_OPEN_ATTEMPTS = 3
 _MAX_UNKNOWN_OUTCOMES = 5
@@ -166,7 +166,7 @@ class Call:
         overdue = 2.5 * endpoint.patience() * (1 << self._hedges) + min(self._size / _SLOWEST_UPLOAD, self._timeout / 4)
         while (await asyncio.wait([task], timeout=0.05))[1]:
             quiet = now() - attempt.active_at
-            if quiet < endpoint.patience() / 2:
+            if quiet < endpoint.patience() / 2 or attempt not in self._open:
                 continue
             transport.suspect(endpoint, 0.25)
             if attempt.sent and not all(write.can_repeat() for write in self._writes()):
@@ -233,7 +233,12 @@ class Call:
             return None
         del self._open[attempt]
         failure = None
-        for request, result in zip(requests, results, strict=True):
+        for request, result in sorted(zip(requests, results, strict=True), key=lambda pair: is_unrepeatable(pair[1])):
+            if is_unrepeatable(result) and self._open:
+                # Nodes cannot replay every response, such as a large taken value. An open attempt may still bring it.
+                await asyncio.wait(self._open.values())
+                if not self._pending():
+                    return None
             if request.result is None:
                 request.judge(attempt, result)
             if request.result is None and isinstance(result, KvorumError) and (not failure or failure.code in REFUSED_ID):

@@ -143,6 +143,7 @@ class Exchange:
         self.content_type = ""
         self._connection: httpx.AsyncHTTPTransport | None = None
         self._chunks: AsyncIterator[bytes]
+        self._tcp_stream: Any = None
 
     async def fetch(self, path: str, headers: dict[str, str], body: bytes | None = None, patience: float | None = None) -> bytes:
         try:
@@ -171,9 +172,14 @@ class Exchange:
         if self.status == 401:
             transport.token.rejected()
 
-    async def _trace(self, step: str, _details: object) -> None:
+    async def _trace(self, step: str, details: dict[str, Any]) -> None:
         if step.endswith("connect_tcp.started"):
             self.sent = False
+        elif step.endswith("connect_tcp.complete"):
+            self._tcp_stream = details["return_value"]
+        elif step.endswith("start_tls.failed"):
+            # The HTTP library leaves the socket open if the handshake is cancelled.
+            await self._tcp_stream.aclose()
         elif step.endswith("send_request_headers.started"):
             # The call may already have reported that nothing was sent.
             if self.aborted:

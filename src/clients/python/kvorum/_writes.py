@@ -34,6 +34,11 @@ def _text(timestamp: int) -> str:
     return f"{timestamp >> 16}.{timestamp & 0xFFFF:05}"
 
 
+def is_unrepeatable(result: Json | KvorumError) -> bool:
+    """Whether a node says that no further attempt can find out the outcome."""
+    return isinstance(result, UnknownOutcomeError) and result.problem.get("repeatable") is False
+
+
 class WriteIds:
     """The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock."""
 
@@ -121,7 +126,7 @@ class Write:
         """Returns whether this failure ends the write. Its outcome is then unknown if it is still in doubt."""
         latest = self._is_latest(attempt)
         if isinstance(failure, UnknownOutcomeError):
-            return latest and (not self._id or failure.problem.get("repeatable") is False)
+            return latest and (not self._id or is_unrepeatable(failure))
         bad_time = bool(self._id) and failure.code in _BAD_TIME
         if bad_time:
             self._refused_ids += 1

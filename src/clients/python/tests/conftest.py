@@ -36,7 +36,7 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.005)
 
 
-def slowly(step: Step) -> Step:
+def slowly(step: Step) -> Callable[[], Any]:
     """A response that takes longer than a healthy node's."""
     return lambda: threading.Event().wait(0.3) or step
 
@@ -131,6 +131,15 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 Mock = Callable[..., MockNode]
+
+
+@pytest.fixture(scope="session", autouse=True)
+def loaded_libraries() -> None:
+    """httpx imports most of its code during the first request, which can take long enough for a hedge."""
+    node = MockNode()
+    with Kvorum(node.url, timeout=LONG, connect_timeout=LONG) as client:
+        client.get("k")
+    node.end()
 
 
 @pytest.fixture

@@ -1,6 +1,8 @@
 """Repeats, outcomes and sick nodes, against mock nodes."""
 
 import asyncio
+import gc
+import socket
 import threading
 import time
 import traceback
@@ -161,6 +163,38 @@ def test_the_refusal_of_a_first_attempt_is_ignored_once_its_twin_was_sent(mock: 
     one, two = mock(refuse_late, "ok"), mock(succeed_later)
     with Kvorum(one.url, two.url, timeout=LONG) as kv:
         assert kv.take("k") == 1
+
+
+def test_a_take_waits_for_its_first_attempt_when_the_nodes_cannot_replay_the_value(mock: Mock) -> None:
+    def succeed_late() -> object:
+        until(lambda: two.items)
+        return slowly("ok")()
+
+    one, two = mock(succeed_late), mock(problem(504, "outcome_unknown", repeatable=False))
+    with Kvorum(one.url, two.url, timeout=LONG) as kv:
+        assert kv.take("k") == 1
+    assert (len(one.items), len(two.items)) == (1, 1)
+
+
+def test_a_cancelled_tls_handshake_closes_its_socket() -> None:
+    async def main(listener: socket.socket) -> None:
+        async with AsyncKvorum(f"https://127.0.0.1:{listener.getsockname()[1]}", timeout=LONG, connect_timeout=LONG) as kv:
+            get = asyncio.create_task(kv.get("k"))
+            connection, _ = await asyncio.to_thread(listener.accept)
+            connection.settimeout(LONG)
+            assert await asyncio.to_thread(connection.recv, 1)
+            get.cancel()
+        with connection:
+            while await asyncio.to_thread(connection.recv, 1 << 16):
+                pass
+
+    # The collector would close the socket too.
+    gc.disable()
+    try:
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            asyncio.run(main(listener))
+    finally:
+        gc.enable()
 
 
 def test_the_late_success_of_an_earlier_attempt_does_not_end_a_put(mock: Mock) -> None:

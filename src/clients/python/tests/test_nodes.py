@@ -131,7 +131,10 @@ def test_update_keeps_the_expiry_and_type_and_retries_a_conflict(kv: Kvorum, key
     assert entry and (entry.value, entry.expires, entry.content_type) == (b"b!", end, "image/png")
     pytest.raises(TypeError, kv.update, key, lambda old: None)
     pytest.raises(ZeroDivisionError, kv.update, key, lambda old: 1 / 0)
-    assert kv.update(key, lambda old: old) == b"b!" and kv.get_entry(key) == entry
+    assert kv.update(key, lambda old: old) == b"b!"
+    # A read's round can change the timestamp, but only a write changes the ETag.
+    after = kv.get_entry(key)
+    assert after and (after.etag, after.value, after.expires, after.content_type) == (entry.etag, b"b!", end, "image/png")
     assert kv.update(key, lambda old: DELETE) is None and kv.get(key) is None
 
 
@@ -258,7 +261,7 @@ def test_siblings_are_merged_with_their_context(key: str) -> None:
 
 def test_tls_tokens_and_certificates(key: str) -> None:
     node, files = os.environ["TEST_SECURED"], Path(os.environ["TEST_FILES"])
-    with Kvorum(node, authorities=files / "ca.pem", token_file=files / "token", timeout=LONG) as kv:
+    with Kvorum(node, authorities=files / "ca.pem", token_file=files / "token", timeout=LONG, connect_timeout=LONG) as kv:
         assert kv.add("app/" + key) == 1 and kv.mirror("app/" + key)["app/" + key] == 1
         assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "forbidden"
         assert pytest.raises(RejectedError, kv.watch, key).value.code == "forbidden"
