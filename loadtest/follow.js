@@ -11,7 +11,7 @@ import { summary } from './lib/summary.js';
 
 const millis = runMillis(`${number('SECONDS', 6)}s`);
 const LONGEST_WAIT_MILLIS = 2000;
-const LIMIT = 20;
+const LIMIT = 10;
 const passed = new Counter('kvorum_passed_the_limit');
 
 const counting = make(

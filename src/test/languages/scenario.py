@@ -102,6 +102,16 @@ async def progress(workers: list[Worker], calls: int, least_seconds: float = 0) 
     await until(workers, lambda _: time.monotonic() >= ends_at)
 
 
+async def warm_up(endpoint: str) -> None:
+    """Otherwise the nodes that the workers do not prefer would load the code for these calls during the first fault."""
+    async with AsyncKvorum(endpoint, timeout=PATIENCE_SECONDS) as kv, kv.mirror("warm/"):
+        for number in range(30):
+            async with kv.lock(endpoint):
+                await kv.add("warm/counter")
+                await kv.put(f"warm/{endpoint}", number)
+                await kv.get(f"warm/{endpoint}")
+
+
 async def strike(cluster: Cluster, workers: list[Worker]) -> None:
     for begin, end, node, least_seconds in FAULTS:
         for worker in workers:
@@ -142,6 +152,7 @@ async def main(work: Path) -> None:
     cluster, workers = Cluster(work / "data", LOGS), []
     try:
         await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
+        await asyncio.wait_for(asyncio.gather(*map(warm_up, cluster.endpoints.split(","))), PATIENCE_SECONDS)
         for language, command in commands(work).items():
             pipe = asyncio.subprocess.PIPE
             process = await asyncio.create_subprocess_exec(*command, cluster.endpoints, work, str(LEASE_SECONDS), stdin=pipe, stdout=pipe)

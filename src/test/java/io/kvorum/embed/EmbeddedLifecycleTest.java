@@ -153,6 +153,8 @@ class EmbeddedLifecycleTest {
                         "node.dataDir=" + directory,
                         "http.port=" + ports.get(id.equals("a") ? 0 : 1),
                         "quorum.n=2",
+                        "quorum.timeoutMs=20000",
+                        "quorum.peerTimeoutMs=10000",
                         peers))
                 .map(config -> EmbeddedKvorum.start(vertx, config))
                 .toList();

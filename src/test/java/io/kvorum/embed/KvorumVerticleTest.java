@@ -179,8 +179,9 @@ class KvorumVerticleTest {
             await(kvorum.client().put("k" + i, "v".repeat(8000)).otherwiseEmpty());
         }
 
-        assertThat(kvorum.ready().cause()).hasMessageStartingWith("The node has failed");
+        assertThat(kvorum.ready().failed()).isTrue();
         Awaitility.await().until(() -> EmbeddedKvorum.find(vertx, "inside").isEmpty());
+        assertThat(kvorum.ready().cause()).hasMessageStartingWith("The node has failed");
         Files.move(gone, directory.resolve("inside"));
         KvorumVerticle next = new KvorumVerticle();
         await(vertx.deployVerticle(next, smallSegments));

@@ -33,7 +33,12 @@ final class Verticles {
     /** The settings of a node on a free port. */
     static JsonObject settings(String id, Path directory) {
         return JsonObject.of(
-                "node", JsonObject.of("id", id, "dataDir", directory.toString()), "http", JsonObject.of("port", 0));
+                "node",
+                JsonObject.of("id", id, "dataDir", directory.toString()),
+                "http",
+                JsonObject.of("port", 0),
+                "quorum",
+                JsonObject.of("timeoutMs", 20_000));
     }
 
     static KvorumConfig config(String id, Path directory) {

@@ -257,7 +257,9 @@ class RocksTableTest extends TableContract {
         table.get(replaced);
         table.get(removed);
 
-        table.apply(List.of(new Table.Row(replaced, new byte[1]), new Table.Row(removed, null)));
+        // With half of its rows deleted, the file would be compacted at once.
+        Table.Row third = new Table.Row(new byte[] {'r', 'k', '9'}, new byte[1]);
+        table.apply(List.of(new Table.Row(replaced, new byte[1]), new Table.Row(removed, null), third));
         table.flush();
 
         for (byte[] row : List.of(replaced, removed)) {

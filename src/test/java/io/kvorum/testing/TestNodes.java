@@ -245,10 +245,11 @@ public final class TestNodes implements AutoCloseable {
             // By a start that failed.
             await(left.close());
         }
-        return Node.start(vertx, config, salvage, loops, timers).onSuccess(node -> {
+        return Node.start(vertx, config, salvage, loops, timers).map(node -> {
             synchronized (nodes) {
                 nodes.put(id, node);
             }
+            return node;
         });
     }
 

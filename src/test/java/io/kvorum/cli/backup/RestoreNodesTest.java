@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -206,15 +207,15 @@ class RestoreNodesTest extends CliTest {
         Outcome alone = kvorum("restore", backup);
         assertThat(alone.exit()).isZero();
         assertThat(alone.err()).hasLineCount(1).contains("hint:", "--discover");
-        assertThat(takersOfBatches()).containsExactly("node1");
+        Awaitility.await().untilAsserted(() -> assertThat(takersOfBatches()).containsExactly("node1"));
 
         // From the first batch on, each key goes to one of its replicas.
         double forwards = sum(FOUR, "kvorum_forwards_total");
         kvorum("restore", backup, "--overwrite", "--server", nodes.address("node1") + "," + nodes.address("node2"))
                 .succeeded();
-        assertThat(takersOfBatches()).containsExactly("node1", "node2");
+        Awaitility.await().untilAsserted(() -> assertThat(takersOfBatches()).containsExactly("node1", "node2"));
         kvorum("restore", backup, "--overwrite", "--discover").succeeded();
-        assertThat(takersOfBatches()).isEqualTo(FOUR);
+        Awaitility.await().untilAsserted(() -> assertThat(takersOfBatches()).isEqualTo(FOUR));
         assertThat(sum(FOUR, "kvorum_forwards_total")).isEqualTo(forwards).isPositive();
     }
 

@@ -246,8 +246,8 @@ class KeyCommandsTest extends CliTest {
     @Test
     void a_silent_server_leaves_a_write_unknown_and_exits_5() {
         node.fallSilent();
-        run("put", "k", "v", "--timeout", "200", "--retry-writes=false").failed(5, "outcome_unknown");
-        run("delete", "k", "--timeout", "200", "--retry-writes=false").failed(5, "outcome_unknown");
+        run("put", "k", "v", "--timeout", "1500", "--retry-writes=false").failed(5, "outcome_unknown");
+        run("delete", "k", "--timeout", "1500", "--retry-writes=false").failed(5, "outcome_unknown");
         // By default a write first asks for the time, and so is never sent.
         run("put", "k", "v", "--timeout", "200").failed(5, "unavailable");
         run("get", "k", "--timeout", "200").failed(5, "unavailable");

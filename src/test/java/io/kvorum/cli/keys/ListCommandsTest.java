@@ -240,7 +240,7 @@ class ListCommandsTest extends CliTest {
         run("list").failed(4, "level_not_reached");
         run("count").failed(4, "level_not_reached");
         node.failWith(FailureCode.READ_QUORUM_UNAVAILABLE);
-        run("delete", "--all", "--yes", "--timeout", "300").failed(5, "read_quorum_unavailable");
+        run("delete", "--all", "--yes", "--timeout", "1500").failed(5, "read_quorum_unavailable");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Names;
 import io.kvorum.runtime.AddressCache;
+import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import io.kvorum.testing.NeedsLoopbackAliases;
@@ -26,9 +27,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @NeedsLoopbackAliases
 class ConnectorTest {
     private static Vertx vertx;
+    /** The port must also be free at 127.0.0.1, which port 0 does not ensure. */
     private final HttpServer server = await(vertx.createHttpServer()
             .requestHandler(request -> request.response().end(request.getHeader("Host")))
-            .listen(0, "127.0.0.9"));
+            .listen(FreePorts.some(1).get(0), "127.0.0.9"));
 
     @BeforeAll
     static void shareVertx(Vertx provided) {

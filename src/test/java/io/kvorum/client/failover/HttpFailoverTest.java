@@ -220,8 +220,15 @@ class HttpFailoverTest {
         await(fresh.close());
     }
 
+    /** Opens the connection, which could otherwise take the first node's share of a short timeout. */
+    private void connectToFirst() {
+        await(client.put("other", "v"));
+        first.requests().clear();
+    }
+
     @Test
     void a_write_to_a_silent_node_is_unknown_at_the_deadline_and_sent_once() {
+        connectToFirst();
         first.fallSilent();
         PutOptions options = PutOptions.DEFAULT.timeout(Duration.ofMillis(300));
         UnknownOutcomeException failed =
@@ -256,6 +263,7 @@ class HttpFailoverTest {
 
     @Test
     void a_node_that_failed_is_tried_last_until_its_backoff_ended() {
+        connectToFirst();
         first.fallSilent();
         failure(
                 client.put("k", Value.text("v"), PutOptions.DEFAULT.timeout(Duration.ofMillis(200))),

@@ -183,6 +183,8 @@ class DiscoveredMembersTest {
                 vertx,
                 KvClientOptions.of(nodes.stream().map(FakeHttpNode::endpoint).toList())
                         .timeout(Duration.ofMinutes(1))
+                        // With one connection, a slow list is not hedged.
+                        .connections(1)
                         .routeByKey(true));
 
         for (int i = 0; i < 20; i++) {

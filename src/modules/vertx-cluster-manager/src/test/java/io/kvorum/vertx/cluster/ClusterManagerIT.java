@@ -262,6 +262,9 @@ public class ClusterManagerIT {
         Vertx consumer = join(manager, true);
         echo(consumer, "echo").await();
         Vertx sender = join();
+        // A lookup reads the members, so the consumer then knows where to send its reply.
+        assertThatThrownBy(() -> consumer.eventBus().request("nobody", "hello").await())
+                .hasMessageContaining("No handlers");
         int port = node.port();
         Future<String> deployed;
         node.close();

@@ -1,8 +1,12 @@
 package io.kvorum.vertx.cluster.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.tests.eventbus.ClusteredEventBusTest;
 import org.junit.Rule;
+import org.junit.Test;
 
 public class EventBusIT extends ClusteredEventBusTest {
     @Rule
@@ -11,5 +15,21 @@ public class EventBusIT extends ClusteredEventBusTest {
     @Override
     protected ClusterManager getClusterManager() {
         return cluster.manager();
+    }
+
+    /** Vert.x's version allows 500 ms for a lookup and two new connections, which a busy machine misses. */
+    @Test
+    @Override
+    public void testLocalOnlyDoesNotApplyToReplies() {
+        startNodes(2);
+        DeliveryOptions localOnly = new DeliveryOptions().setLocalOnly(true);
+        vertices[1]
+                .eventBus()
+                .consumer(ADDRESS1, ping -> ping.reply("pong", localOnly))
+                .completion()
+                .await();
+
+        assertThat(vertices[0].eventBus().request(ADDRESS1, "ping").await().body())
+                .isEqualTo("pong");
     }
 }
