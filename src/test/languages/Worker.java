@@ -14,10 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS}. */
+/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS}. */
 final class Worker {
     private final Kvorum kv;
     private final Path directory;
+    private final double slowness;
     private final Mirror mirror;
     private final FencedLock own;
     private volatile boolean stopping;
@@ -27,17 +28,26 @@ final class Worker {
         void run() throws Exception;
     }
 
-    private Worker(Kvorum kv, Path directory, Duration lease) {
+    private Worker(Kvorum kv, Path directory, long leaseSeconds, double slowness) {
         this.kv = kv;
         this.directory = directory;
+        this.slowness = slowness;
         this.mirror = kv.mirror("shared/");
-        this.own = kv.lock("java", LockOptions.DEFAULT.lease(lease));
+        this.own = kv.lock("java", LockOptions.DEFAULT.lease(scaled(1000 * leaseSeconds, slowness)));
     }
 
     public static void main(String[] arguments) throws Exception {
-        try (Kvorum kv = Kvorum.connect(arguments[0])) {
-            new Worker(kv, Path.of(arguments[1]), Duration.ofSeconds(Long.parseLong(arguments[2]))).run();
+        double slowness = Double.parseDouble(arguments[3]);
+        try (Kvorum kv = Kvorum.builder()
+                .endpoints(arguments[0])
+                .timeout(scaled(5000, slowness))
+                .build()) {
+            new Worker(kv, Path.of(arguments[1]), Long.parseLong(arguments[2]), slowness).run();
         }
+    }
+
+    private static Duration scaled(long millis, double slowness) {
+        return Duration.ofMillis(Math.round(millis * slowness));
     }
 
     private void run() throws Exception {
@@ -64,7 +74,7 @@ final class Worker {
         try {
             while (!stopping) {
                 call.run();
-                Thread.sleep(pauseMillis);
+                Thread.sleep(scaled(pauseMillis, slowness).toMillis());
             }
         } catch (Exception failure) {
             System.out.println("failed " + failure);

@@ -9,6 +9,9 @@ It pauses longest between locks, because waiters of different processes are serv
 
 It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout, on a short lease.
 After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
+
+Seven processes share the machine, and a new JVM's first requests take processor time. So on a machine that starts a node more slowly than
+USUAL_START_SECONDS, the pauses, the timeout, the lease and the longest call all grow by the same factor, which is printed.
 """
 
 import asyncio
@@ -22,7 +25,7 @@ from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 
-from cluster import JAR, JAVA, Cluster
+from cluster import JAR, JAVA, Cluster, start_seconds
 
 from kvorum import AsyncKvorum
 
@@ -31,8 +34,9 @@ LOGS = Path("target/scenario")
 KINDS = ["add", "lock", "release", "put", "get", "mirror"]
 LONGEST_CALL_MILLIS = 2000
 PATIENCE_SECONDS = 60
-# A renewal has two thirds of the lease, which must be more than the longest call.
-LEASE_SECONDS = 4
+USUAL_START_SECONDS = 2.4
+# One attempt to renew has a quarter of the lease, which must cover the longest call.
+LEASE_SECONDS = 8
 
 # Python and JavaScript prefer the first node, and Java spreads its keys. The others fail too, as the peers of the first.
 # The number is the least duration in seconds. A fault that outlasts the lease takes the lock from a worker that cannot renew it elsewhere.
@@ -105,26 +109,27 @@ async def progress(workers: list[Worker], calls: int, least_seconds: float = 0) 
 async def warm_up(endpoint: str) -> None:
     """Otherwise the nodes that the workers do not prefer would load the code for these calls during the first fault."""
     async with AsyncKvorum(endpoint, timeout=PATIENCE_SECONDS) as kv, kv.mirror("warm/"):
-        for number in range(30):
+        for number in range(10):
             async with kv.lock(endpoint):
                 await kv.add("warm/counter")
                 await kv.put(f"warm/{endpoint}", number)
                 await kv.get(f"warm/{endpoint}")
 
 
-async def strike(cluster: Cluster, workers: list[Worker]) -> None:
+async def strike(cluster: Cluster, workers: list[Worker], slowness: float) -> None:
+    limit = round(LONGEST_CALL_MILLIS * slowness)
     for begin, end, node, least_seconds in FAULTS:
         for worker in workers:
             worker.slowest = (0, "")
         # Each state lasts until every worker has made progress in it.
         await asyncio.wait_for(begin(cluster, node), PATIENCE_SECONDS)
-        await asyncio.wait_for(progress(workers, 5, least_seconds), PATIENCE_SECONDS)
+        await asyncio.wait_for(progress(workers, 5, least_seconds * slowness), PATIENCE_SECONDS)
         await end(cluster, node)
         await asyncio.wait_for(cluster.until_whole(), PATIENCE_SECONDS)
         await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
         slowest = ", ".join(f"{worker.language} {worker.slowest[0]} ms ({worker.slowest[1]})" for worker in workers)
         print(f"{begin.__name__} {node}: the slowest calls took {slowest}", flush=True)
-        assert all(worker.slowest[0] <= LONGEST_CALL_MILLIS for worker in workers), f"a call took over {LONGEST_CALL_MILLIS} ms"
+        assert all(worker.slowest[0] <= limit for worker in workers), f"a call took over {limit} ms"
 
 
 async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
@@ -149,17 +154,20 @@ async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
 async def main(work: Path) -> None:
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
+    slowness = max(1.0, round(start_seconds(work / "alone") / USUAL_START_SECONDS, 1))
+    print(f"times are multiplied by {slowness} for this machine", flush=True)
     cluster, workers = Cluster(work / "data", LOGS), []
     try:
         await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
         await asyncio.wait_for(asyncio.gather(*map(warm_up, cluster.endpoints.split(","))), PATIENCE_SECONDS)
         for language, command in commands(work).items():
             pipe = asyncio.subprocess.PIPE
-            process = await asyncio.create_subprocess_exec(*command, cluster.endpoints, work, str(LEASE_SECONDS), stdin=pipe, stdout=pipe)
+            arguments = cluster.endpoints, work, str(LEASE_SECONDS), str(slowness)
+            process = await asyncio.create_subprocess_exec(*command, *arguments, stdin=pipe, stdout=pipe)
             workers.append(Worker(language, process))
             # One at a time, because starting them all would starve the cold nodes of a small machine.
             await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
-        await strike(cluster, workers)
+        await strike(cluster, workers, slowness)
         await asyncio.wait_for(judge(cluster, workers, work), PATIENCE_SECONDS)
     finally:
         for worker in workers:

@@ -1,4 +1,4 @@
-// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS
+// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS
 
 import assert from 'node:assert/strict';
 import { appendFile, mkdir, rmdir } from 'node:fs/promises';
@@ -6,9 +6,10 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { Kvorum } from '../../clients/javascript/src/node.js';
 
-const [endpoints, directory, lease] = process.argv.slice(2);
-const kv = new Kvorum(endpoints);
-const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: 1000 * Number(lease) })];
+const [endpoints, directory, lease, slowness] = process.argv.slice(2);
+const scaled = (/** @type {number} */ millis) => Math.round(millis * Number(slowness));
+const kv = new Kvorum(endpoints, { timeout: scaled(5000) });
+const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: scaled(1000 * Number(lease)) })];
 let [stopping, number] = [false, 0];
 
 /** @template T @param {string} kind @param {() => Promise<T>} call */
@@ -43,7 +44,7 @@ async function put() {
 /** @param {() => Promise<unknown>} call @param {number} pause */
 async function repeat(call, pause) {
   try {
-    for (; !stopping; await setTimeout(pause)) await call();
+    for (; !stopping; await setTimeout(scaled(pause))) await call();
   } catch (failure) {
     console.log(`failed ${failure}`);
   }

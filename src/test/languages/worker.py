@@ -1,4 +1,4 @@
-"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY LEASE_SECONDS"""
+"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS"""
 
 import itertools
 import sys
@@ -9,7 +9,8 @@ from pathlib import Path
 
 from kvorum import Kvorum
 
-kv, directory = Kvorum(sys.argv[1]), Path(sys.argv[2])
+directory, lease, slowness = Path(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
+kv = Kvorum(sys.argv[1], timeout=5 * slowness)
 stopping, printing = threading.Event(), threading.Lock()
 numbers = itertools.count(1)
 
@@ -56,13 +57,13 @@ def put() -> None:
 
 def repeat(call: Callable[[], None], pause: float) -> None:
     try:
-        while not stopping.wait(pause):
+        while not stopping.wait(pause * slowness):
             call()
     except Exception as failure:
         say("failed", repr(failure))
 
 
-with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=int(sys.argv[3])) as own:
+with kv, kv.mirror("shared/") as mirror, kv.lock("python", lease=lease * slowness) as own:
     threads = [threading.Thread(target=repeat, args=pace) for pace in ((add, 0.05), (lock, 0.5), (put, 0.1))]
     for thread in threads:
         thread.start()
