@@ -1,10 +1,9 @@
 package io.kvorum.vertx.cluster.core;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.tests.eventbus.ClusteredEventBusTest;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 
@@ -29,7 +28,7 @@ public class EventBusIT extends ClusteredEventBusTest {
                 .completion()
                 .await();
 
-        assertThat(vertices[0].eventBus().request(ADDRESS1, "ping").await().body())
-                .isEqualTo("pong");
+        Object reply = vertices[0].eventBus().request(ADDRESS1, "ping").await().body();
+        Assert.assertEquals("pong", reply);
     }
 }
