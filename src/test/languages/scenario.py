@@ -35,6 +35,7 @@ KINDS = ["add", "lock", "release", "put", "get", "mirror"]
 LONGEST_CALL_MILLIS = 2000
 PATIENCE_SECONDS = 60
 USUAL_START_SECONDS = 2.4
+MAX_SLOWNESS = 2.5
 # One attempt to renew has a quarter of the lease, which must cover the longest call.
 LEASE_SECONDS = 8
 
@@ -154,7 +155,7 @@ async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
 async def main(work: Path) -> None:
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    slowness = max(1.0, round(start_seconds(work / "alone") / USUAL_START_SECONDS, 1))
+    slowness = min(MAX_SLOWNESS, max(1.0, round(start_seconds(work / "alone") / USUAL_START_SECONDS, 1)))
     print(f"times are multiplied by {slowness} for this machine", flush=True)
     cluster, workers = Cluster(work / "data", LOGS), []
     try:
