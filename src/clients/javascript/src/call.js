@@ -324,7 +324,10 @@ export class Call {
     let failure;
     const answers = requests.map((request, index) => ({ request, result: results[index], isLost: isUnrepeatable(results[index]) }));
     for (const { request, result, isLost } of answers.sort((one, other) => Number(one.isLost) - Number(other.isLost))) {
-      if (isLost && this.#open.size) {
+      if (isLost && !request.result && this.#open.size) {
+        // The batch's other requests need their next attempt now.
+        if (failure) continue;
+        this.#troubles.set(endpoint.url, result.message);
         // Nodes cannot replay every response, such as a large taken value. An open attempt may still bring it.
         await Promise.allSettled(this.#open.values());
         if (!this.#pending().length) return undefined;

@@ -217,6 +217,12 @@ test('a take waits for its first attempt when the nodes cannot replay the value'
   assert.deepEqual([one.items.length, two.items.length], [1, 1]);
 });
 
+test('a result that cannot be replayed does not hold up the rest of its batch', async (t) => {
+  const two = await mock(t, [problem(504, 'outcome_unknown', { repeatable: false }), problem(503, 'write_quorum_unavailable')]);
+  const outcomes = await connect(t, [await mock(t, 'hang'), two, await mock(t)]).batch([Operation.take('a'), Operation.add('b')]);
+  assert(outcomes[1].succeeded);
+});
+
 test('a bad signal is refused, and blocks neither the key nor the client', async (t) => {
   const kv = connect(t, [await mock(t)]);
   /** @type {any} */

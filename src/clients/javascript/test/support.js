@@ -11,7 +11,8 @@ import { Kvorum } from 'kvorum';
 /** @import { TestContext } from 'node:test' */
 /** @typedef {Record<string, any>} Json */
 /**
- * A node's result for each item; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a function of the items that yields one of these.
+ * A node's result for all items, or an array of one for each; a proxy's status; 'ok', 'drop', 'cut' or 'hang'; or a function of the items
+ * that yields one of these.
  * @typedef {Json | number | string | ((items: Json[]) => any)} Step
  */
 
@@ -122,7 +123,8 @@ export class MockNode {
     if (step === 'hang') return;
     if (this.hasIds) response.setHeader('X-Kvorum-Time', this.millis());
     const result = typeof step === 'object' ? step : { status: 200, value: 1, etag: 'e', timestamp: `${this.millis()}.00000` };
-    response.write(items.map(({ key }) => `${JSON.stringify({ ...result, key })}\n`).join(''), () => step === 'cut' && response.destroy());
+    const lines = items.map(({ key }, index) => `${JSON.stringify({ ...Array.isArray(result) ? result[index] : result, key })}\n`);
+    response.write(lines.join(''), () => step === 'cut' && response.destroy());
     if (step !== 'cut') response.end();
   }
 }

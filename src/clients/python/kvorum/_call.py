@@ -234,7 +234,11 @@ class Call:
         del self._open[attempt]
         failure = None
         for request, result in sorted(zip(requests, results, strict=True), key=lambda pair: is_unrepeatable(pair[1])):
-            if is_unrepeatable(result) and self._open:
+            if is_unrepeatable(result) and request.result is None and self._open:
+                if failure:
+                    # The batch's other requests need their next attempt now.
+                    continue
+                self._troubles[endpoint.url] = str(result)
                 # Nodes cannot replay every response, such as a large taken value. An open attempt may still bring it.
                 await asyncio.wait(self._open.values())
                 if not self._pending():

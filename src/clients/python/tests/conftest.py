@@ -15,8 +15,9 @@ import pytest
 from kvorum import Kvorum
 
 Json = dict[str, Any]
-# A node's result for each item; a proxy's status; "ok", "drop" or "cut"; or a function that waits and then yields one of these.
-Step = Json | int | str | Callable[[], Any]
+# A node's result for all items, or a list of one for each; a proxy's status; "ok", "drop" or "cut"; or a function that waits and then
+# yields one of these.
+Step = Json | list[Json] | int | str | Callable[[], Any]
 # So long that no deadline decides a test.
 LONG = 30
 
@@ -127,7 +128,8 @@ class _Handler(BaseHTTPRequestHandler):
             self.answer(step, b'{"code":"not_found","status":404}')
         elif step != "drop":
             result = step if isinstance(step, dict) else {"status": 200, "value": 1, "etag": "e", "timestamp": f"{node.millis()}.00000"}
-            self.answer(200, b"".join(json.dumps(result | {"key": item["key"]}).encode() + b"\n" for item in items), step == "cut")
+            results = zip(step if isinstance(step, list) else [result] * len(items), items, strict=True)
+            self.answer(200, b"".join(json.dumps(each | {"key": item["key"]}).encode() + b"\n" for each, item in results), step == "cut")
 
 
 Mock = Callable[..., MockNode]

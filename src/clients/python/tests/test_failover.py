@@ -176,6 +176,13 @@ def test_a_take_waits_for_its_first_attempt_when_the_nodes_cannot_replay_the_val
     assert (len(one.items), len(two.items)) == (1, 1)
 
 
+def test_a_result_that_cannot_be_replayed_does_not_hold_up_the_rest_of_its_batch(mock: Mock) -> None:
+    one, two = mock(), mock([problem(504, "outcome_unknown", repeatable=False), problem(503, "write_quorum_unavailable")])
+    one.script = [one.hang]
+    with Kvorum(one.url, two.url, mock().url, timeout=LONG) as kv:
+        assert kv.batch([Operation.take("a"), Operation.add("b")])[1].succeeded
+
+
 def test_a_cancelled_tls_handshake_closes_its_socket() -> None:
     async def main(listener: socket.socket) -> None:
         async with AsyncKvorum(f"https://127.0.0.1:{listener.getsockname()[1]}", timeout=LONG, connect_timeout=LONG) as kv:
