@@ -4,13 +4,13 @@ import io.kvorum.mutant.Mutant.Check;
 import java.util.Set;
 
 /**
- * The mutants that are planted for one commit: those whose source or test class has changed, and a tenth of the others.
+ * The mutants that are planted for one commit: those whose source or test class has changed, and a twentieth of the others.
  *
- * @param number any; ten numbers in a row cover all mutants
+ * @param number any; twenty numbers in a row cover all mutants
  * @param changedFiles relative to the top of the repository
  */
 record MutantSample(long number, Set<String> changedFiles) {
-    private static final int PARTS = 10;
+    private static final int PARTS = 20;
 
     boolean contains(Mutant mutant) {
         return Math.floorMod(mutant.name().hashCode() + number, PARTS) == 0

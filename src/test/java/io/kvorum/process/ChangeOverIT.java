@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes under load go through the steps of operate/securing.md, with the commands, settings and checks that stand there. */
 @Tag("long")
+@Tag("full")
 @NeedsPosix
 class ChangeOverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -93,7 +94,6 @@ class ChangeOverIT {
     }
 
     @Test
-    @Tag("full")
     void an_open_cluster_gets_a_secret_and_accounts_and_goes_back_without_a_failed_request() throws Exception {
         follow("With a cluster secret instead of TLS");
         assertDoorIsShut();

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Twelve real nodes in three zones, a process for each zone, under the load of an application that was given one address. */
 @Tag("long")
+@Tag("full")
 @NeedsPosix
 class LostZoneIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);

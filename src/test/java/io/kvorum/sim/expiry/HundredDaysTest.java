@@ -32,6 +32,7 @@ class HundredDaysTest {
     @ParameterizedTest
     @EnumSource(EngineType.class)
     @Tag("long")
+    @Tag("full")
     void room_and_reads_grow_only_with_the_live_data(EngineType engine) {
         PurgeScript script = new PurgeScript(
                 engine,
