@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.client.MemoryKvClient;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Seeds;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
@@ -64,6 +65,18 @@ class LeaseTest {
         await(patient.result().release());
         assertThat(first.lost().isComplete()).isFalse();
         assertThat(time.timers()).isZero();
+    }
+
+    @Test
+    void a_wait_is_not_over_while_part_of_its_last_millisecond_is_left() {
+        ManualClock clock = new ManualClock();
+        Loop exact = new Loop(cluster, clock, time.scheduler(), new Random(1)::nextLong);
+        Acquisition wait = new Acquisition(exact, "job", ONCE.maxWait(Duration.ofSeconds(1)), refusal -> {}, () -> 0);
+
+        clock.advanceMicros(999_999);
+        assertThat(wait.leftMillis()).isEqualTo(1);
+        clock.advanceMicros(1);
+        assertThat(wait.leftMillis()).isZero();
     }
 
     @Test
