@@ -1,6 +1,6 @@
 """Java, Python and JavaScript share one counter, one lock and one mirror, while nodes restart, die, freeze and are cut off.
 
-.ci/languages runs this from the repository's root. Each worker has its client's default settings, and repeats these calls side by side.
+.ci/languages runs this from the repository's root. Each worker sets only its client's timeout, and repeats these calls side by side.
 It pauses longest between locks, because waiters of different processes are served in no order.
 
   add                adds 1 to shared/counter
