@@ -46,6 +46,12 @@ class ReleasedFilesTest {
                         Arguments.of(release, "import", ReleasedFiles.EXPORT)));
     }
 
+    private static Stream<Arguments> scheduledBackups() {
+        return releases()
+                .filter(Release::knowsLevel7)
+                .map(release -> Arguments.of(release, "restore", ReleasedFiles.SCHEDULED));
+    }
+
     @BeforeAll
     static void writeWhenAsked(@TempDir Path scratch) throws IOException {
         for (Release release : releases().filter(Release::isToWrite).toList()) {
@@ -67,7 +73,7 @@ class ReleasedFilesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("savedKeys")
+    @MethodSource({"savedKeys", "scheduledBackups"})
     void every_key_comes_back_with_its_type_and_its_end(Release release, String command, String file) {
         try (TestNodes nodes = new TestNodes(directory)) {
             nodes.start(1);

@@ -50,6 +50,11 @@ class PublicLwwAnswersTest {
         Awaitility.await()
                 .until(() ->
                         Http.get(nodes.url("node1", "/cluster/quotas")).body().contains("\"counting\":false"));
+        Awaitility.await()
+                .until(() ->
+                        Http.get(nodes.url("node1", "/cluster/status")).body().contains("\"quota/\""));
+        Awaitility.await()
+                .until(() -> Http.get(nodes.url("node1", "/health/live")).header("X-Kvorum-Cluster-Id") != null);
     }
 
     @AfterAll
@@ -92,6 +97,7 @@ class PublicLwwAnswersTest {
         asked.http("GET /kv?prefix=a&delimiter=1&partial=true", JSON, "");
         asked.http("GET /kv?prefix=a&delimiter=1 in lines", LINES, "");
         asked.http("GET /kv?prefix=a&values=true in lines", LINES, "");
+        asked.http("POST /backup/page?prefix=a&limit=2", JSON, "{}");
     }
 
     private void askForBatches() {
@@ -135,6 +141,8 @@ class PublicLwwAnswersTest {
         asked.http("POST /cluster/layout/cancel", JSON, "");
         asked.http("GET /cluster/ranges", JSON, "");
         asked.http("GET /cluster/explain/a1", JSON, "");
+        asked.http("POST /cluster/tasks", JSON, "{\"id\":7,\"kind\":\"backup\",\"done\":1,\"ended\":true}");
+        asked.http("GET /health/live", JSON, "");
         asked.http("GET /health/serving", JSON, "");
         asked.http("GET /console/", JSON, "");
     }

@@ -19,6 +19,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,12 +57,17 @@ class PublicRecipesTest {
 
     @Test
     void maps_counters_and_locks_are_stored_as_in_the_release() {
-        KvSharedData shared = KvSharedData.create(NODE.vertx(), NODE.client());
+        KvSharedData shared =
+                KvSharedData.create(NODE.vertx(), NODE.client()).allowedClasses(List.of("java.time.DayOfWeek"));
         AsyncMap<Object, Object> map = await(shared.getAsyncMap("shop:%"));
         SCALARS.forEach(scalar -> await(map.put(scalar, scalar)));
         await(map.put("document", JsonObject.of("size", 1)));
         await(map.put("buffer", Buffer.buffer("bytes")));
         await(map.put("array", "bytes".getBytes(UTF_8)));
+        await(map.put(JsonObject.of("b", 2, "a", 1), "of a document"));
+        await(map.put(Buffer.buffer("key"), "of a buffer"));
+        await(map.put("key".getBytes(UTF_8), "of an array"));
+        await(map.put(DayOfWeek.MONDAY, "of a serializable object"));
         await(await(shared.getCounter("visits")).addAndGet(7));
         List<String> stored = new ArrayList<>();
         for (KeyEntry entry : await(NODE.client().list(ListOptions.of(""))).entries()) {

@@ -32,6 +32,7 @@ import io.kvorum.version.RecordCodec;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -92,21 +93,26 @@ class Level5FormsTest {
         };
     }
 
-    /** Passes a call through the codecs of both nodes. Its lines are the route, the request and, if it has a body, the answer. */
-    private static <M, Q, A> String exchange(
-            PeerCall<Q, A> call, Class<M> message, Function<M, Q> content, List<String> lines)
+    /**
+     * Passes a call through the codecs of both nodes. Its lines are the route, the request and, if it has a body, the answer. A binary
+     * answer is in hexadecimal.
+     */
+    static <M, Q, A> String exchange(PeerCall<Q, A> call, Class<M> message, Function<M, Q> content, List<String> lines)
             throws MalformedRecordException {
         @SuppressWarnings("unchecked") // These calls are answered with the type that their asker reads.
         ByPart<A> answerer = (ByPart<A>) call.answerer();
         Q question =
                 content.apply(message.cast(answerer.reader().read(lines.get(1).getBytes(UTF_8), RULES, 0)));
+        boolean isBinary = answerer.type().equals("application/octet-stream");
+        Function<String, Buffer> body =
+                isBinary ? hex -> Buffer.buffer(HexFormat.of().parseHex(hex)) : Buffer::buffer;
         byte[] answer = answerer.writer()
-                .apply(call.answer().read(question, lines.size() > 2 ? Buffer.buffer(lines.get(2)) : null));
+                .apply(call.answer().read(question, lines.size() > 2 ? body.apply(lines.get(2)) : null));
         return String.join(
                 "\n",
                 call.route().method() + " " + call.route().path(),
                 call.request().apply(question).toString(),
-                answer == null ? "" : text(answer));
+                answer == null ? "" : isBinary ? HexFormat.of().formatHex(answer) : text(answer));
     }
 
     /** Watches compare the fingerprints that different replicas compute. */

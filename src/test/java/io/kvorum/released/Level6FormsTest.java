@@ -122,7 +122,7 @@ class Level6FormsTest {
         assertThat(PeerCalls.PURGE_STATUS.route().path()).isEqualTo("/internal/horizon");
     }
 
-    private static <A> JsonObject answeredAgain(PeerCall<?, A> call, Buffer answer) throws MalformedRecordException {
+    static <A> JsonObject answeredAgain(PeerCall<?, A> call, Buffer answer) throws MalformedRecordException {
         @SuppressWarnings("unchecked") // The call is answered with the type that its asker reads.
         ByPart<A> answerer = (ByPart<A>) call.answerer();
         return new JsonObject(text(answerer.writer().apply(call.answer().read(null, answer))));

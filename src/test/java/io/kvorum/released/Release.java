@@ -16,7 +16,8 @@ public enum Release {
     VERSION_0_2("4588799", "0.2.0", Level.CONDITIONAL_WRITES),
     VERSION_0_3("950d0d0", "0.3.0", Level.PROMISE_FLOOR),
     VERSION_0_4("69a770a", "0.4.0", Level.PROMISE_FLOOR),
-    VERSION_0_5("dd0e708", "0.5.0", Level.RETRYABLE_WRITES);
+    VERSION_0_5("dd0e708", "0.5.0", Level.RETRYABLE_WRITES),
+    VERSION_0_6("c56ca48", "0.6.0", Level.INDEPENDENT_RANGES);
 
     private static final String PROPERTY = "kvorum.released.jars";
 
@@ -92,6 +93,11 @@ public enum Release {
     /** Level 6 brought writes with ids, the purge horizon, and incarnations that advance while a node runs. */
     boolean knowsLevel6() {
         return level() >= Level.RETRYABLE_WRITES.number();
+    }
+
+    /** Level 7 brought scheduled backups that name the version of each key, and may be compressed. */
+    public boolean knowsLevel7() {
+        return level() >= Level.INDEPENDENT_RANGES.number();
     }
 
     boolean hasDiskEngine() {

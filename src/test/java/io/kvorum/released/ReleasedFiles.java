@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -13,6 +14,9 @@ import java.util.List;
 /** The files that the command line of a released build writes, beside its data directories. */
 public final class ReleasedFiles {
     public static final String BACKUP = "keys.backup";
+    /** From {@code backup --dir --compress}, which has another digest than a named backup. */
+    public static final String SCHEDULED = "scheduled.backup.gz";
+
     public static final String EXPORT = "keys.ndjson";
     /** Of {@link LwwKeys} in both; they hold the key {@code image} too. */
     public static final String SET = "saved: ";
@@ -37,9 +41,21 @@ public final class ReleasedFiles {
             cluster.command(build.jar(), "backup " + BACKUP + " --server " + cluster.address(1));
             cluster.command(build.jar(), "export " + EXPORT + " --server " + cluster.address(1));
             writeAccounts(build, cluster);
+            if (build.knowsLevel7()) {
+                writeScheduled(build, cluster, scratch);
+            }
         }
         for (String name : List.of(BACKUP, EXPORT, ACCOUNTS)) {
             Files.copy(scratch.resolve(name), build.files().resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private static void writeScheduled(Release build, NodeProcesses cluster, Path scratch) throws IOException {
+        Path backups = Files.createDirectory(scratch.resolve("backups"));
+        cluster.command(build.jar(), "backup --dir backups --compress --server " + cluster.address(1));
+        try (DirectoryStream<Path> written = Files.newDirectoryStream(backups, "*.gz")) {
+            Files.copy(
+                    written.iterator().next(), build.files().resolve(SCHEDULED), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 
-/** The cache entries that the starter 0.5.0 wrote. They name the classes of their keys, so the nested classes here keep their names. */
+/** The cache entries that released starters wrote. They name the classes of their keys, so the nested classes here keep their names. */
 class ReleasedCacheIT {
     /** Each has the value "value" and its index. */
     private static final List<Object> KEYS = List.of(
@@ -31,9 +31,7 @@ class ReleasedCacheIT {
             Map.of("a", 1),
             new Product("tea", 2));
 
-    private static final Cache CACHE = new KvorumCacheManager(
-                    KV, "dd0e708", CacheSerializer.java(List.of(), ReleasedCacheIT.class.getClassLoader()))
-            .getCache("prices");
+    private static final Cache CACHE = cache("dd0e708");
 
     record Product(String name, int size) {}
 
@@ -61,6 +59,12 @@ class ReleasedCacheIT {
         }
     }
 
+    private static Cache cache(String namespace) {
+        return new KvorumCacheManager(
+                        KV, namespace, CacheSerializer.java(List.of(), ReleasedCacheIT.class.getClassLoader()))
+                .getCache("prices");
+    }
+
     @BeforeAll
     static void restore() throws IOException {
         ReleasedEntries.restore("dd0e708", "spring-cache.json");
@@ -73,7 +77,7 @@ class ReleasedCacheIT {
         assertThat(CACHE.get("absent").get()).isNull();
     }
 
-    /** The release compared only some fields of such a key, so an unequal one may have written the entry. */
+    /** 0.5.0 compared only some fields of such a key, so an unequal one may have written the entry. */
     @Test
     void the_entry_of_an_object_is_a_miss_until_it_is_written_again() {
         assertThat(CACHE.get(new Tenant(1))).isNull();
@@ -81,6 +85,17 @@ class ReleasedCacheIT {
         CACHE.put(new Tenant(1), "again");
 
         assertThat(CACHE.get(new Tenant(1), String.class)).isEqualTo("again");
+    }
+
+    @Test
+    void the_entries_of_0_6_are_hits_also_for_an_object() throws IOException {
+        ReleasedEntries.restore("c56ca48", "spring-cache.json");
+        Cache cache = cache("c56ca48");
+
+        assertThat(KEYS)
+                .allSatisfy(key -> assertThat(cache.get(key, String.class)).isEqualTo("value " + KEYS.indexOf(key)));
+        assertThat(cache.get(new Tenant(1), String.class)).isEqualTo("first");
+        assertThat(cache.get(new Tenant(2))).isNull();
     }
 
     @Test

@@ -1,0 +1,107 @@
+package io.kvorum.released;
+
+import static io.kvorum.released.Level5FormsTest.exchange;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages.GetReceived;
+import io.kvorum.bus.CoordinatorMessages.GetSharedDigests;
+import io.kvorum.bus.CoordinatorMessages.ListHeld;
+import io.kvorum.bus.StorageMessages.ScanBuckets;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.TransferCodec;
+import io.kvorum.version.MalformedRecordException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The bytes that level 7 added, as 0.6.0 wrote them. Each is read, and written again the same. */
+class Level7FormsTest {
+    private static final Release RELEASE = Release.VERSION_0_6;
+    private static final StoredNodes MOVED = new StoredNodes(RELEASE, 3, true);
+
+    private static Stream<Arguments> forms() {
+        return Forms.of(RELEASE);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("forms")
+    void calls_and_the_files_of_transfers_are_those_of_the_release(String heading, String text)
+            throws MalformedRecordException {
+        assertThat(writtenAgain(heading.substring(0, heading.indexOf(':')), text)
+                        .strip())
+                .isEqualTo(text);
+    }
+
+    private static String writtenAgain(String form, String text) throws MalformedRecordException {
+        List<String> lines = text.lines().toList();
+        byte[] bytes = (text + "\n").getBytes(UTF_8);
+        return switch (form) {
+            case "shared digests" ->
+                exchange(PeerCalls.SHARED_DIGESTS, GetSharedDigests.class, GetSharedDigests::buckets, lines);
+            case "transfer digests" ->
+                exchange(PeerCalls.TRANSFER_DIGESTS, ScanBuckets.class, ScanBuckets::request, lines);
+            case "received" -> exchange(PeerCalls.RECEIVED, GetReceived.class, GetReceived::key, lines);
+            case "packed keys" -> exchange(PeerCalls.PACKED_KEYS, ListHeld.class, ListHeld::request, lines);
+            case "offer" ->
+                text(TransferCodec.encodeOffer(TransferCodec.decodePage(bytes).offer())
+                        .get(0));
+            case "transfer.json" -> savedAgain(StateFile.COPY_POSITIONS, text.getBytes(UTF_8));
+            case "cleanup.json" -> savedAgain(StateFile.CLEANUP_REPORTS, text.getBytes(UTF_8));
+            default -> Level5FormsTest.writtenAgain(form, text);
+        };
+    }
+
+    private static <T> String savedAgain(StateFile<T> file, byte[] content) throws MalformedRecordException {
+        return text(file.encoder().apply(file.decoder().decode(content)));
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, UTF_8);
+    }
+
+    /** A reader takes the members that it knows, so this form may gain some. */
+    @Test
+    void the_status_of_a_node_keeps_its_members() throws MalformedRecordException {
+        JsonObject status = new JsonObject(Forms.read(RELEASE + "/status.json"));
+        assertThat(Level6FormsTest.answeredAgain(PeerCalls.STATUS, status.toBuffer())
+                        .getMap())
+                .containsAllEntriesOf(status.getMap());
+    }
+
+    /** So may this one, which changes its checksum. */
+    @Test
+    void the_purge_status_keeps_its_members() throws MalformedRecordException {
+        JsonObject status = new JsonObject(Forms.read(RELEASE + "/purge-status.json"));
+        JsonObject again = Level6FormsTest.answeredAgain(PeerCalls.PURGE_STATUS, status.toBuffer());
+        status.remove("checksum");
+        assertThat(again.getMap()).containsAllEntriesOf(status.getMap());
+    }
+
+    @Test
+    void the_files_of_members_voters_and_incarnations_are_those_of_the_release()
+            throws IOException, MalformedRecordException {
+        Map<String, byte[]> files = MOVED.filesOf("node1");
+        for (StateFile<?> file : List.of(StateFile.TOPOLOGY, StateFile.VOTER, StateFile.INCARNATIONS)) {
+            byte[] content = files.get(file.name());
+            assertThat(savedAgain(file, content)).isEqualTo(text(content));
+        }
+    }
+
+    /** So a cluster at level 7 can go back. */
+    @Test
+    void a_store_that_was_opened_and_closed_keeps_its_level() throws IOException {
+        MemoryStore store = new MemoryStore("node1", MOVED.filesOf("node1"));
+        store.close();
+        assertThat(store.files().lines().filter(line -> line.contains("\"format\":")))
+                .hasSizeGreaterThan(1)
+                .allMatch(line -> line.contains("\"format\":7,"));
+    }
+}
