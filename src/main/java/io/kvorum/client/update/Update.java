@@ -14,7 +14,9 @@ import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.json.fast.Utf8;
+import io.kvorum.port.Entropy;
 import io.kvorum.version.Value;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -32,8 +34,10 @@ import java.util.function.UnaryOperator;
  * applies the function and writes the result, until no other write intervenes.
  */
 public final class Update {
-    private static final Backoff BACKOFF =
-            new Backoff(4, 200, () -> ThreadLocalRandom.current().nextLong());
+    static final Entropy ENTROPY = () -> ThreadLocalRandom.current().nextLong();
+
+    /** The delay while the cluster is unavailable. {@link Pacing} decides the delay after a conflict. */
+    private static final Backoff BACKOFF = new Backoff(4, 200, ENTROPY);
 
     /**
      * How long the first turn may delay other updates. The time doubles whenever it was too short, so that a slow
@@ -63,6 +67,21 @@ public final class Update {
      */
     private State known;
 
+    private Outcome outcome;
+    /** Orders the queue, so that a retry goes ahead of younger updates. */
+    private long queuedNanos = startNanos;
+
+    private int unavailableAttempts;
+
+    /** What came of an attempt's write. */
+    enum Outcome {
+        WON,
+        /** Another write came first. */
+        LOST,
+        /** Nothing was to be written, or the attempt failed for another reason. */
+        NONE
+    }
+
     /**
      * The state of a key, as a read found it or a write left it.
      *
@@ -77,14 +96,15 @@ public final class Update {
      */
     public interface Turns {
         /** Lets every attempt begin at once. Used for an application's own implementations of the client. */
-        Turns NONE = (key, waitMillis, holdMillis) -> Future.succeededFuture(left -> true);
+        Turns NONE = (key, queuedNanos, waitMillis, holdMillis) -> Future.succeededFuture((left, outcome) -> true);
 
         /**
          * Waits for a turn. Fails with an {@link UnavailableException} if the turn does not come in time.
          *
+         * @param queuedNanos when the update first queued; the earliest gets the next turn
          * @param holdMillis how long the turn may delay other updates
          */
-        Future<Turn> take(String key, long waitMillis, long holdMillis);
+        Future<Turn> take(String key, long queuedNanos, long waitMillis, long holdMillis);
     }
 
     interface Turn {
@@ -102,7 +122,7 @@ public final class Update {
          * @param left the state in which this attempt left the key; null if it is unknown
          * @return false if the turn had already run out of time
          */
-        boolean end(State left);
+        boolean end(State left, Outcome outcome);
     }
 
     /** Creates an update. {@code defaultTimeout} is the client's timeout for requests that set none. */
@@ -128,7 +148,7 @@ public final class Update {
     }
 
     public Future<Value> run() {
-        queue(1, null);
+        queue(null);
         return result.future();
     }
 
@@ -137,9 +157,9 @@ public final class Update {
      *
      * @param previous the failure of the previous attempt, which is more informative than a timeout in the queue
      */
-    private void queue(int number, Throwable previous) {
-        turns.take(key, left().toMillis(), holdMillis)
-                .onComplete(turn -> attempt(number, turn), late -> result.fail(previous != null ? previous : late));
+    private void queue(Throwable previous) {
+        turns.take(key, queuedNanos, left().toMillis(), holdMillis)
+                .onComplete(this::attempt, late -> result.fail(previous != null ? previous : late));
     }
 
     private Duration left() {
@@ -147,20 +167,24 @@ public final class Update {
         return left.compareTo(LONGEST_WAIT) < 0 ? left : LONGEST_WAIT;
     }
 
-    private void attempt(int number, Turn turn) {
+    private void attempt(Turn turn) {
+        long begunNanos = HttpTransport.nanoTime();
+        outcome = Outcome.NONE;
         known = null;
         // The work runs inside compose, so that the turn ends whatever is thrown.
         Future.succeededFuture(turn.inherited())
                 .compose(inherited -> inherited != null ? Future.succeededFuture(inherited) : read())
                 .compose(this::change)
                 .onComplete(ended -> {
-                    if (!turn.end(known)) {
+                    if (!turn.end(known, outcome)) {
+                        // A slow function must not take every other turn.
+                        queuedNanos = HttpTransport.nanoTime();
                         holdMillis = Math.min(2 * holdMillis, LONGEST_WAIT.toMillis());
                     }
                     if (ended.succeeded()) {
                         result.complete(ended.result());
                     } else {
-                        failed(number, ended.cause());
+                        failed(ended.cause(), HttpTransport.nanoTime() - begunNanos);
                     }
                 });
     }
@@ -177,7 +201,17 @@ public final class Update {
     private Future<Value> change(State before) {
         known = before;
         return change.apply(before.value())
-                .compose(after -> after == before.value() ? Future.succeededFuture(after) : write(before, after));
+                .compose(after -> after == before.value()
+                        ? Future.succeededFuture(after)
+                        : write(before, after).andThen(this::noteOutcome));
+    }
+
+    private void noteOutcome(AsyncResult<Value> written) {
+        if (written.succeeded()) {
+            outcome = Outcome.WON;
+        } else if (written.cause() instanceof ConditionFailedException) {
+            outcome = Outcome.LOST;
+        }
     }
 
     private Future<Value> write(State before, Value after) {
@@ -231,11 +265,13 @@ public final class Update {
         return type == null ? Utf8.isValid(value.bytes()) : type.equals(type.strip());
     }
 
-    private void failed(int attempt, Throwable failure) {
+    private void failed(Throwable failure, long attemptNanos) {
         boolean isSafe = failure instanceof ConditionFailedException || failure instanceof UnavailableException;
-        long pauseMillis = BACKOFF.delayMillis(attempt);
+        long pauseMillis = outcome == Outcome.LOST
+                ? Pacing.retryDelayMillis(attemptNanos, ENTROPY)
+                : BACKOFF.delayMillis(++unavailableAttempts);
         if (isSafe && Duration.ofMillis(pauseMillis).compareTo(left()) < 0) {
-            pause(pauseMillis).onComplete(rested -> queue(attempt + 1, failure), closed -> result.fail(failure));
+            pause(pauseMillis).onComplete(rested -> queue(failure), closed -> result.fail(failure));
         } else {
             result.fail(failure);
         }

@@ -9,11 +9,14 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The per-key queues in which one client's {@link Update}s take turns. Without them, all but one of the concurrent
@@ -26,47 +29,56 @@ import java.util.concurrent.TimeUnit;
  *   <li>A turn inherits the state that the previous turn read or wrote, but only if that request was sent after the
  *       inheriting update began to wait. The key then had that state during the update's own call, which is what a
  *       linearizable read guarantees.
- *   <li>A queue that never empties pauses now and then. Otherwise another client would never get enough time for a read
- *       and a write.
+ *   <li>A client that is busy with a key pauses between turns as {@link Pacing} says, so that other clients get to write.
  * </ol>
  */
 public final class UpdateQueues implements Update.Turns {
     static final int MAX_WAITING = 10_000;
 
-    /** Counting the read that follows a pause, this leaves a key free for a quarter of the time. */
-    static final int TURNS_BETWEEN_RESTS = 12;
-
-    private static final int REST_IN_TURNS = 3;
-    private static final long LONGEST_REST_MILLIS = 100;
+    /** A key that is evicted from so many is not updated often enough to need pauses. */
+    private static final int MAX_PACED_KEYS = 1024;
 
     private final Vertx vertx;
+    private final LongSupplier nanoTime;
 
     // All state, including that of queues and tickets, is guarded by this.
     private final Map<String, Queue> queues = new HashMap<>();
+    /** The least recently used comes first. A key's pacing outlives its queue, which a loop empties after each update. */
+    private final Map<String, Pacing> pacings = new LinkedHashMap<>(16, 0.75f, true);
+
     private int waiting;
+    private long tickets;
 
     public UpdateQueues(Vertx vertx) {
+        this(vertx, HttpTransport::nanoTime);
+    }
+
+    UpdateQueues(Vertx vertx, LongSupplier nanoTime) {
         this.vertx = vertx;
+        this.nanoTime = nanoTime;
     }
 
     /** The queue of one key. It exists while an update has the turn, or during a pause. */
     private static final class Queue {
-        private final Set<Ticket> waiters = new LinkedHashSet<>();
+        private final NavigableSet<Ticket> waiters =
+                new TreeSet<>(Comparator.<Ticket>comparingLong(ticket -> ticket.queuedNanos)
+                        .thenComparingLong(ticket -> ticket.number));
         /** The ticket that has the turn; null during a pause. */
         private Ticket holder;
-
-        private int turns;
     }
 
     /** One attempt's place in a queue, and then its turn. */
     private final class Ticket implements Update.Turn {
         private final String key;
         private final Queue queue;
+        private final long number = tickets++;
+        private final long queuedNanos;
+        private final long waitMillis;
         private final long holdMillis;
         private final Promise<Update.Turn> granted = Promise.promise();
 
         /** When the ticket began to wait, and later when its turn began. */
-        private long sinceNanos = HttpTransport.nanoTime();
+        private long sinceNanos = nanoTime.getAsLong();
 
         /** The timer that ends the wait, and later the turn; null during a turn for which no other update waits. */
         private Timer timer;
@@ -74,9 +86,11 @@ public final class UpdateQueues implements Update.Turns {
         private Context context;
         private Update.State inherited;
 
-        Ticket(String key, Queue queue, long holdMillis) {
+        Ticket(String key, Queue queue, long queuedNanos, long waitMillis, long holdMillis) {
             this.key = key;
             this.queue = queue;
+            this.queuedNanos = queuedNanos;
+            this.waitMillis = waitMillis;
             this.holdMillis = holdMillis;
         }
 
@@ -86,12 +100,16 @@ public final class UpdateQueues implements Update.Turns {
         }
 
         @Override
-        public boolean end(Update.State left) {
-            return endTurn(this, left);
+        public boolean end(Update.State left, Update.Outcome outcome) {
+            return endTurn(this, left, outcome);
         }
 
         long elapsedNanos() {
-            return HttpTransport.nanoTime() - sinceNanos;
+            return nanoTime.getAsLong() - sinceNanos;
+        }
+
+        long waitLeftMillis() {
+            return waitMillis - TimeUnit.NANOSECONDS.toMillis(elapsedNanos());
         }
 
         /** Cancelling also runs the timer's completion handler, which then finds nothing to do. */
@@ -105,13 +123,17 @@ public final class UpdateQueues implements Update.Turns {
     }
 
     @Override
-    public synchronized Future<Update.Turn> take(String key, long waitMillis, long holdMillis) {
+    public synchronized Future<Update.Turn> take(String key, long queuedNanos, long waitMillis, long holdMillis) {
         Queue queue = queues.get(key);
+        long pauseMillis = 0;
         if (queue == null) {
             queue = new Queue();
-            queue.holder = new Ticket(key, queue, holdMillis);
             queues.put(key, queue);
-            return Future.succeededFuture(queue.holder);
+            pauseMillis = takePauseMillis(key, waitMillis);
+            if (pauseMillis == 0 || waiting == MAX_WAITING) {
+                queue.holder = new Ticket(key, queue, queuedNanos, waitMillis, holdMillis);
+                return Future.succeededFuture(queue.holder);
+            }
         }
         if (waiting == MAX_WAITING) {
             return Future.failedFuture(Exceptions.unavailable(Failure.of(
@@ -119,12 +141,15 @@ public final class UpdateQueues implements Update.Turns {
                     "The update was not applied: this client's update queue is full (" + MAX_WAITING + " waiting)."
                             + " Reduce concurrency, or use add() for counters")));
         }
-        Ticket ticket = new Ticket(key, queue, holdMillis);
+        Ticket ticket = new Ticket(key, queue, queuedNanos, waitMillis, holdMillis);
         ticket.context = vertx.getOrCreateContext();
         ticket.timer = timer(waitMillis);
         queue.waiters.add(ticket);
         waiting++;
         ticket.timer.onComplete(firedOrCancelled -> giveUp(ticket));
+        if (pauseMillis > 0) {
+            pause(key, queue, pauseMillis);
+        }
         limitTurn(queue.holder);
         return ticket.granted.future();
     }
@@ -149,24 +174,48 @@ public final class UpdateQueues implements Update.Turns {
     private void limitTurn(Ticket holder) {
         if (holder != null && holder.timer == null) {
             holder.timer = timer(holder.holdMillis - TimeUnit.NANOSECONDS.toMillis(holder.elapsedNanos()));
-            holder.timer.onComplete(firedOrCancelled -> endTurn(holder, null));
+            holder.timer.onComplete(firedOrCancelled -> endTurn(holder, null, Update.Outcome.NONE));
         }
     }
 
-    private synchronized boolean endTurn(Ticket ticket, Update.State left) {
+    private synchronized boolean endTurn(Ticket ticket, Update.State left, Update.Outcome outcome) {
         Queue queue = ticket.queue;
         if (queue.holder != ticket) {
             return false;
         }
         queue.holder = null;
         ticket.cancelTimer();
-        if (++queue.turns % TURNS_BETWEEN_RESTS == 0 && !queue.waiters.isEmpty()) {
-            long restMillis = TimeUnit.NANOSECONDS.toMillis(REST_IN_TURNS * ticket.elapsedNanos());
-            timer(Math.min(restMillis, LONGEST_REST_MILLIS)).onComplete(rested -> grantNext(ticket.key, queue, null));
+        if (outcome == Update.Outcome.WON) {
+            pacing(ticket.key).won(ticket.sinceNanos, nanoTime.getAsLong());
+        } else if (outcome == Update.Outcome.LOST) {
+            pacing(ticket.key).lost(ticket.sinceNanos, nanoTime.getAsLong());
+        }
+        long pauseMillis = queue.waiters.isEmpty()
+                ? 0
+                : takePauseMillis(ticket.key, queue.waiters.first().waitLeftMillis());
+        if (pauseMillis > 0) {
+            pause(ticket.key, queue, pauseMillis);
         } else {
             grantNext(ticket.key, queue, left);
         }
         return true;
+    }
+
+    private Pacing pacing(String key) {
+        Pacing pacing = pacings.computeIfAbsent(key, unknown -> new Pacing(Update.ENTROPY));
+        if (pacings.size() > MAX_PACED_KEYS) {
+            pacings.remove(pacings.keySet().iterator().next());
+        }
+        return pacing;
+    }
+
+    private long takePauseMillis(String key, long waitLeftMillis) {
+        Pacing pacing = pacings.get(key);
+        return pacing == null ? 0 : pacing.takePauseMillis(nanoTime.getAsLong(), waitLeftMillis);
+    }
+
+    private void pause(String key, Queue queue, long millis) {
+        timer(millis).onComplete(firedOrCancelled -> grantNext(key, queue, null));
     }
 
     private synchronized void grantNext(String key, Queue queue, Update.State left) {
@@ -174,12 +223,11 @@ public final class UpdateQueues implements Update.Turns {
             queues.remove(key);
             return;
         }
-        Ticket next = queue.waiters.iterator().next();
-        queue.waiters.remove(next);
+        Ticket next = queue.waiters.pollFirst();
         waiting--;
         next.cancelTimer();
         next.inherited = left != null && left.sentNanos() - next.sinceNanos > 0 ? left : null;
-        next.sinceNanos = HttpTransport.nanoTime();
+        next.sinceNanos = nanoTime.getAsLong();
         queue.holder = next;
         if (!queue.waiters.isEmpty()) {
             limitTurn(next);

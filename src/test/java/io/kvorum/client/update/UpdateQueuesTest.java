@@ -10,6 +10,7 @@ import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -48,12 +50,28 @@ class UpdateQueuesTest {
 
     private final UpdateQueues queues = new UpdateQueues(vertx);
     private final Promise<Void> gate = Promise.promise();
-    private Update.Turns turns = (key, waitMillis, holdMillis) -> queues.take(key, waitMillis, LONG.toMillis());
+    private Update.Turns turns = (key, queuedNanos, waitMillis, holdMillis) ->
+            queues.take(key, queuedNanos, waitMillis, LONG.toMillis()).map(UpdateQueuesTest::unpaced);
 
     @BeforeAll
     static void shareVertx(Vertx provided) {
         vertx = provided;
         context = provided.getOrCreateContext();
+    }
+
+    /** Hides the outcome of a turn, so that a slow machine causes no pause. */
+    private static Update.Turn unpaced(Update.Turn turn) {
+        return new Update.Turn() {
+            @Override
+            public Update.State inherited() {
+                return turn.inherited();
+            }
+
+            @Override
+            public boolean end(Update.State left, Update.Outcome outcome) {
+                return turn.end(left, Update.Outcome.NONE);
+            }
+        };
     }
 
     private static <T> T onContext(Supplier<T> work) {
@@ -183,9 +201,10 @@ class UpdateQueuesTest {
     }
 
     @Test
-    void a_queue_that_does_not_empty_rests_and_reads_again() {
+    void a_queue_that_does_not_empty_pauses_and_reads_again() {
+        Function<Value, Future<Value>> slow = takingVirtualTime();
         List<Future<Value>> updates = new ArrayList<>(List.of(held(Value.text("."))));
-        IntStream.range(0, UpdateQueues.TURNS_BETWEEN_RESTS).forEach(i -> updates.add(append(".")));
+        IntStream.range(0, 5).forEach(i -> updates.add(update(slow)));
         open();
 
         await(Future.all(updates));
@@ -194,8 +213,42 @@ class UpdateQueuesTest {
     }
 
     @Test
+    void a_loop_of_updates_pauses_too() {
+        Function<Value, Future<Value>> slow = takingVirtualTime();
+        IntStream.range(0, 4).forEach(i -> await(update(slow)));
+
+        await(onContext(() -> {
+            Future<Update.Turn> next = turns.take("k", 0, LONG.toMillis(), 1);
+            return next.isComplete() ? Future.<Update.Turn>failedFuture("The turn began without a pause") : next;
+        }));
+    }
+
+    /** Returns a function that takes 50 ms, and lets no other time pass for the queues. */
+    private Function<Value, Future<Value>> takingVirtualTime() {
+        // The clock starts in the past, so that every request counts as sent after its heirs began to wait.
+        AtomicLong nanos = new AtomicLong(HttpTransport.nanoTime() - LONG.toNanos());
+        UpdateQueues paced = new UpdateQueues(vertx, nanos::get);
+        turns = (key, queuedNanos, waitMillis, holdMillis) -> paced.take(key, queuedNanos, waitMillis, LONG.toMillis());
+        return before -> {
+            nanos.addAndGet(Duration.ofMillis(50).toNanos());
+            return Future.succeededFuture(appended(before, "."));
+        };
+    }
+
+    @Test
+    void a_retry_goes_ahead_of_younger_updates() {
+        Update.Turn first = await(queues.take("k", 2, LONG.toMillis(), LONG.toMillis()));
+        Future<Update.Turn> younger = queues.take("k", 3, LONG.toMillis(), LONG.toMillis());
+        Future<Update.Turn> retry = queues.take("k", 1, LONG.toMillis(), LONG.toMillis());
+        first.end(null, Update.Outcome.NONE);
+
+        await(Future.any(younger, retry));
+        assertThat(younger.isComplete()).isFalse();
+    }
+
+    @Test
     void only_so_many_wait_and_other_keys_go_on() {
-        Supplier<Future<Update.Turn>> take = () -> queues.take("k", LONG.toMillis(), LONG.toMillis());
+        Supplier<Future<Update.Turn>> take = () -> queues.take("k", 0, LONG.toMillis(), LONG.toMillis());
         Update.Turn first = await(take.get());
         List<Future<Update.Turn>> waiting = onContext(() -> IntStream.range(0, UpdateQueues.MAX_WAITING)
                 .mapToObj(i -> take.get())
@@ -203,17 +256,17 @@ class UpdateQueuesTest {
 
         assertThat(waiting).noneMatch(Future::isComplete);
         assertThat(failure(take.get(), UnavailableException.class).codeText()).isEqualTo(FailureCode.OVERLOADED.code());
-        assertThat(queues.take("other", 1, 1).succeeded()).isTrue();
-        assertThat(first.end(null)).isTrue();
+        assertThat(queues.take("other", 0, 1, 1).succeeded()).isTrue();
+        assertThat(first.end(null, Update.Outcome.NONE)).isTrue();
         assertThat(take.get().isComplete()).isFalse();
     }
 
     @Test
     void a_turn_begins_on_the_context_of_its_caller() {
-        Update.Turn first = await(queues.take("k", 1, LONG.toMillis()));
+        Update.Turn first = await(queues.take("k", 0, 1, LONG.toMillis()));
         Future<Context> begun =
-                onContext(() -> queues.take("k", LONG.toMillis(), 1).map(turn -> Vertx.currentContext()));
-        first.end(null);
+                onContext(() -> queues.take("k", 0, LONG.toMillis(), 1).map(turn -> Vertx.currentContext()));
+        first.end(null, Update.Outcome.NONE);
 
         assertThat(await(begun)).isSameAs(context);
     }
