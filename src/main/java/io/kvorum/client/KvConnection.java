@@ -4,6 +4,7 @@ import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.runtime.ThreadBridge;
+import io.kvorum.runtime.Unlockable;
 import io.kvorum.runtime.VertxShutdown;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
@@ -28,6 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A blocking client for applications that do not use Vert.x, created by {@link KvClient#connect}. {@link #async()}
@@ -39,6 +42,8 @@ import java.util.stream.Stream;
  * {@link #close()} or on an event loop throw {@link IllegalStateException}.
  */
 public final class KvConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
+
     private static final int MAX_EVENT_LOOPS = 4;
 
     private final Duration timeout;
@@ -246,6 +251,7 @@ public final class KvConnection implements AutoCloseable {
                         ? Future.<T>failedFuture(new IllegalStateException(
                                 "The connection is closed; open a new one with KvClient.connect"))
                         : request.get())
+                .compose(this::refuseLockIfClosed)
                 .onComplete(answer::complete, answer::completeExceptionally)
                 .onComplete(ended -> inFlight.remove(number));
         return answer;
@@ -316,12 +322,12 @@ public final class KvConnection implements AutoCloseable {
 
     private <T> T call(Supplier<Future<T>> request) {
         refuseEventLoop();
-        return ThreadBridge.await(begin(request), KvConnection::discard, e -> abandoned("The thread was interrupted"));
+        return ThreadBridge.await(begin(request), this::discard, e -> abandoned("The thread was interrupted"));
     }
 
     <T> CompletionStage<T> stage(Supplier<Future<T>> request) {
         CompletableFuture<T> stage = new CompletableFuture<>();
-        ThreadBridge.complete(stage, begin(request), bridge.stages(), same -> same, KvConnection::discard);
+        ThreadBridge.complete(stage, begin(request), bridge.stages(), same -> same, this::discard);
         return stage;
     }
 
@@ -329,14 +335,36 @@ public final class KvConnection implements AutoCloseable {
      * Releases a result whose caller has stopped waiting. Otherwise a lock would be renewed forever, and a watch would
      * never be closed.
      */
-    private static void discard(Object result) {
-        if (result instanceof Lock lock) {
+    private void discard(Object result) {
+        if (result instanceof Unlockable lock) {
+            Future<Void> release = releaseUnused(lock);
+            // Closing the connection waits for a request in flight.
+            CompletableFuture<Void> unused = begin(() -> release);
+        } else if (result instanceof Lock lock) {
             lock.release();
         } else if (result instanceof Watch watch) {
             watch.close();
         } else if (result instanceof KvMirror mirror) {
             mirror.close();
         }
+    }
+
+    /** A lock that arrives during {@link #close} could be neither renewed nor released later, so no caller may get it. */
+    private <T> Future<T> refuseLockIfClosed(T result) {
+        if (closed.get() && result instanceof Unlockable lock) {
+            return releaseUnused(lock)
+                    .transform(released -> Future.failedFuture(
+                            new IllegalStateException("The client was closed while it waited for the lock")));
+        }
+        return Future.succeededFuture(result);
+    }
+
+    /** No job has run under this lock, so its minimum hold time must not keep others out. */
+    private static Future<Void> releaseUnused(Unlockable lock) {
+        return lock.unlockNow()
+                .onFailure(failure -> LOG.warn(
+                        "Failed to release an unused lock, so it may remain held until it expires. Cause: {}",
+                        failure.getMessage()));
     }
 
     private static void refuseEventLoop() {

@@ -1,5 +1,6 @@
 package io.kvorum.recipe;
 
+import io.kvorum.runtime.Unlockable;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import io.vertx.core.shareddata.Lock;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * A lock acquired with {@link KvSharedData#lock(String, LockOptions)}. It renews its lease until it is released or
  * lost. It is not owned by a thread and is not reentrant. This class is thread-safe.
  */
-public final class KvLock implements Lock {
+public final class KvLock implements Lock, Unlockable {
     private static final Logger LOG = LoggerFactory.getLogger(KvLock.class);
 
     private final Confinement confinement;
@@ -83,6 +84,7 @@ public final class KvLock implements Lock {
      * Like {@link #unlock()}, but ignores {@link LockOptions#atLeast()}, so that another process can run the job
      * immediately.
      */
+    @Override
     public Future<Void> unlockNow() {
         released = true;
         return confinement.run(lease::releaseNow);

@@ -331,7 +331,8 @@ public class KvSharedDataTest {
     void waiters_that_were_interrupted_or_cancelled_do_not_keep_the_lock() {
         try (KvConnection kv = KvClient.connect(KvClientOptions.of(NODE.address()))) {
             KvSharedData data = KvSharedData.create(kv);
-            LockOptions patient = LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1));
+            LockOptions patient =
+                    LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1)).atLeast(Duration.ofHours(1));
             KvLock holder = kv.await(data.lock("left"));
             kv.async().stage(data.lock("left", patient)).toCompletableFuture().cancel(true);
             Future<KvLock> abandoned = data.lock("left", patient);
@@ -439,5 +440,27 @@ public class KvSharedDataTest {
             work.complete(null);
         }
         await(deployed);
+    }
+
+    @Test
+    void a_lock_that_arrives_while_its_connection_closes_is_released_instead_of_delivered() {
+        KvClientOptions options = KvClientOptions.of(NODE.address()).timeout(Duration.ofSeconds(30));
+        try (KvConnection other = KvClient.connect(options);
+                KvConnection kv = KvClient.connect(options)) {
+            KvSharedData data = KvSharedData.create(other);
+            KvLock holder = other.await(data.lock("closing"));
+            LockOptions hourly =
+                    LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1)).atLeast(Duration.ofHours(1));
+            CompletableFuture<KvLock> waiter =
+                    kv.begin(() -> KvSharedData.create(kv).lock("closing", hourly));
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(kv::close);
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> kv.begin(Future::succeededFuture)
+                    .isCompletedExceptionally());
+            other.await(holder.unlock());
+            closed.join();
+
+            assertThatThrownBy(waiter::join).hasCauseInstanceOf(IllegalStateException.class);
+            assertThat(other.await(data.lock("closing")).isHeld()).isTrue();
+        }
     }
 }

@@ -6,7 +6,6 @@ import io.kvorum.client.KvConnection;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSharedData;
 import io.kvorum.recipe.Leader;
 import io.vertx.core.Future;
@@ -187,23 +186,25 @@ final class Calls {
 
     /** It counts as a read, because a lock that comes too late for its caller is released. */
     Call<?, FencedLock> lock(String name, LockOptions options) {
-        return Call.<KvLock, FencedLock>read(
-                        "lock", () -> shared.lock(name, options.forLock()), lock -> new HeldLock(name, lock, caller))
+        Supplier<Future<HeldLock>> request =
+                () -> shared.lock(name, options.forLock()).map(lock -> new HeldLock(name, lock, caller));
+        return Call.<HeldLock, FencedLock>read("lock", request, lock -> lock)
                 .discarding(lock -> releaseUnused(name, lock));
     }
 
+    /** The request yields the lock itself or null, because the connection must recognize a lock that arrives as it closes. */
     Call<?, Optional<FencedLock>> tryLock(String name, LockOptions options) {
-        Supplier<Future<Optional<KvLock>>> request = () -> shared.lock(name, options.forTryLock())
-                .map(Optional::of)
+        Supplier<Future<HeldLock>> request = () -> shared.lock(name, options.forTryLock())
+                .map(lock -> new HeldLock(name, lock, caller))
                 .recover(failure -> failure instanceof io.kvorum.recipe.LockHeldException
-                        ? Future.succeededFuture(Optional.empty())
+                        ? Future.succeededFuture()
                         : Future.failedFuture(failure));
-        return Call.read("tryLock", request, taken -> taken.<FencedLock>map(lock -> new HeldLock(name, lock, caller)))
-                .discarding(taken -> taken.ifPresent(lock -> releaseUnused(name, lock)));
+        return Call.<HeldLock, Optional<FencedLock>>read("tryLock", request, Optional::ofNullable)
+                .discarding(taken -> Optional.ofNullable(taken).ifPresent(lock -> releaseUnused(name, lock)));
     }
 
     /** No job has run under this lock, so it must not keep others out for its {@link LockOptions#atLeast}. */
-    private void releaseUnused(String name, KvLock lock) {
+    private void releaseUnused(String name, HeldLock lock) {
         Release.logFailure(name, connection.async().stage(lock.unlockNow()));
     }
 

@@ -1,6 +1,7 @@
 package io.kvorum.api;
 
 import io.kvorum.recipe.KvLock;
+import io.kvorum.runtime.Unlockable;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** A {@link KvLock} for the threads of an application. */
-final class HeldLock implements FencedLock {
+final class HeldLock implements FencedLock, Unlockable {
     private final String name;
     private final KvLock lock;
     private final Caller caller;
@@ -59,6 +60,13 @@ final class HeldLock implements FencedLock {
     @Override
     public void closeNow() {
         release(lock::unlockNow).await();
+    }
+
+    /** Releases a lock that the application never got. */
+    @Override
+    public Future<Void> unlockNow() {
+        caller.forget(atClientClose);
+        return lock.unlockNow();
     }
 
     /** Only the first release counts, so that a close after {@link #closeNow} changes nothing. */
