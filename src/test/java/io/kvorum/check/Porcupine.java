@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.testing.Program;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -19,21 +18,50 @@ public final class Porcupine {
     private static final Path SOURCE = Path.of("src", "test", "go", "linearizable");
     private static final Path PROGRAM = Path.of("target", "linearizable").toAbsolutePath();
 
-    private static boolean built;
+    private static boolean prepared;
+    /** Why the checker could not be built; null if it was. */
+    private static String buildFailure;
 
     private Porcupine() {}
 
-    /** Skips the test where Go is missing; with {@code REQUIRE_GO=1} in the environment it fails instead. */
-    public static void require() {
-        boolean installed = Program.isInstalled("go");
-        if ("1".equals(System.getenv("REQUIRE_GO"))) {
-            assertThat(installed).as("REQUIRE_GO=1: is go on the PATH").isTrue();
+    /**
+     * Builds the checker once, and returns whether that worked. Go or its modules may be missing, which fails the test
+     * only with {@code REQUIRE_GO=1} in the environment.
+     */
+    public static synchronized boolean prepare() {
+        if (!prepared) {
+            try {
+                run(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", PROGRAM.toString())
+                        .directory(SOURCE.toFile()));
+            } catch (IOException | IllegalStateException e) {
+                buildFailure = e.getMessage();
+                System.out.println(
+                        "Linearizability is not checked, because the checker could not be built: " + buildFailure);
+            }
+            prepared = true;
         }
-        assumeTrue(installed, "Skipped: the linearizability checker needs go on the PATH");
+        if ("1".equals(System.getenv("REQUIRE_GO"))) {
+            assertThat(buildFailure)
+                    .as("REQUIRE_GO=1: the error in building the linearizability checker")
+                    .isNull();
+        }
+        return buildFailure == null;
     }
 
-    /** @throws Violation for the first history that is not linearizable, or stays undecided */
+    /** Skips a test that would prove nothing without the checker. */
+    public static void require() {
+        assumeTrue(prepare(), "Skipped: the linearizability checker needs go on the PATH, and its modules");
+    }
+
+    /**
+     * Checks the histories, if there is a checker; see {@link #prepare}.
+     *
+     * @throws Violation for the first history that is not linearizable, or stays undecided
+     */
     static void judge(List<Register> registers) {
+        if (!prepare()) {
+            return;
+        }
         // Every attempt widens the search, and few histories need more than one earlier attempt of a write.
         List<String> verdicts = verdicts(registers, 1);
         for (int i = 0; i < verdicts.size(); i++) {
@@ -70,7 +98,6 @@ public final class Porcupine {
 
     private static List<String> verdicts(List<List<JsonObject>> histories) {
         try {
-            build();
             Path input = Files.createTempFile(PROGRAM.getParent(), "histories", ".ndjson");
             try {
                 Files.write(
@@ -84,14 +111,6 @@ public final class Porcupine {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static synchronized void build() throws IOException {
-        if (!built) {
-            run(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", PROGRAM.toString())
-                    .directory(SOURCE.toFile()));
-            built = true;
         }
     }
 

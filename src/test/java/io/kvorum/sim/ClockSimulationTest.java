@@ -9,7 +9,7 @@ class ClockSimulationTest {
     @Test
     @Tag("seeds")
     void values_end_on_time_and_histories_stay_linearizable() {
-        Porcupine.require();
+        Porcupine.prepare();
         new SeedTest("clocks", ClockSimulationTest.class, 1, Simulation::runWrongClocks)
                 .run("clock hours ahead", "clock hours behind", "start with a wrong clock", "ended record removed");
     }

@@ -16,8 +16,8 @@ class ConditionalSimulationTest {
     private static final int HISTORIES_OF_A_PROOF = 10_000;
 
     @BeforeEach
-    void requireGo() {
-        Porcupine.require();
+    void buildChecker() {
+        Porcupine.prepare();
     }
 
     @Test

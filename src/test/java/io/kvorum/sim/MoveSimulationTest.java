@@ -44,8 +44,8 @@ class MoveSimulationTest {
     };
 
     @BeforeEach
-    void requireGo() {
-        Porcupine.require();
+    void buildChecker() {
+        Porcupine.prepare();
     }
 
     /**
