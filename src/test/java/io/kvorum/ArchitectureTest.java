@@ -60,8 +60,8 @@ class ArchitectureTest {
             "storage",
             "replication",
             "config",
-            "bus",
             "runtime",
+            "bus",
             "tls",
             "protocol",
             "peer",
@@ -356,7 +356,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .haveNameNotMatching(
-                        "io\\.kvorum\\.runtime\\.(Vertx(Contexts|Deployments|Netty|Names)|FreshNames|WebRequests)")
+                        "io\\.kvorum\\.runtime\\.(Vertx(Consumers|Contexts|Deployments|Netty|Names)|FreshNames|WebRequests)")
                 .and()
                 .doNotHaveFullyQualifiedName("io.kvorum.tls.Pem")
                 .should()

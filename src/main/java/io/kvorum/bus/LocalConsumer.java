@@ -2,6 +2,7 @@ package io.kvorum.bus;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.runtime.VertxConsumers;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -66,6 +67,7 @@ public final class LocalConsumer implements Bus.Registration {
     @Override
     public void unregister() {
         isRegistered = false;
+        VertxConsumers.onDiscard(consumer, this::receive);
         // Vert.x removes the handler at once. The future only tells when the cluster manager has taken note.
         consumer.unregister();
     }

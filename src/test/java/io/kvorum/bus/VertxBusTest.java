@@ -215,4 +215,18 @@ class VertxBusTest {
 
         assertThat(await(answering.future())).isSameAs(await(asking.future()));
     }
+
+    @Test
+    void request_in_transit_when_its_handler_goes_is_refused_as_not_ready() {
+        Context context = vertx.getOrCreateContext();
+        Promise<Message> answer = Promise.promise();
+        context.runOnContext(now -> {
+            Bus.Registration registration = bus.serve("stopping", Future::succeededFuture);
+            bus.ask("stopping", MESSAGE, LONG).onComplete(answer);
+            // This task runs after the one that sends the request, and before its delivery.
+            context.runOnContext(sent -> registration.unregister());
+        });
+
+        assertFails(answer.future(), FailureCode.NOT_READY);
+    }
 }
