@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Layers defaults, a JSON file, the environment and flags, each overriding the ones before, and reports every error of
@@ -54,6 +55,7 @@ public final class ConfigLoader {
     private final Settings settings;
     private final List<ConfigError> errors = new ArrayList<>();
     private final List<LoadedConfig.Overridden> overridden = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private ConfigLoader(Settings base) {
         this.settings = base;
@@ -70,7 +72,7 @@ public final class ConfigLoader {
      * @throws ConfigException when anything is wrong in any layer; it carries all errors
      */
     public static KvorumConfig load(Optional<Path> file, Map<String, String> environment, Map<String, String> flags) {
-        return loadLayers(file, environment, flags).config();
+        return logFileWarnings(loadLayers(file, environment, flags));
     }
 
     static LoadedConfig loadLayers(Optional<Path> file, Map<String, String> environment, Map<String, String> flags) {
@@ -79,7 +81,18 @@ public final class ConfigLoader {
         file.ifPresent(loader::readFile);
         loader.readEnvironment(environment);
         loader.readFlags(flags);
-        return new LoadedConfig(loader.finish(), loader.overridden);
+        return loader.loaded();
+    }
+
+    private LoadedConfig loaded() {
+        return new LoadedConfig(finish(), overridden, warnings);
+    }
+
+    /** For callers that get only the configuration, which no longer shows how it was spelled. */
+    private static KvorumConfig logFileWarnings(LoadedConfig loaded) {
+        loaded.fileWarnings()
+                .forEach(warning -> LoggerFactory.getLogger(ConfigLoader.class).warn(warning));
+        return loaded.config();
     }
 
     /**
@@ -102,7 +115,7 @@ public final class ConfigLoader {
         Libraries.requireForNode();
         ConfigLoader loader = new ConfigLoader(new Settings());
         loader.readDocument(overrides.getBytes(StandardCharsets.UTF_8), ConfigError.label(CODE));
-        return loader.finish();
+        return logFileWarnings(loader.loaded());
     }
 
     /**
@@ -175,6 +188,7 @@ public final class ConfigLoader {
 
     private void readDocument(byte[] text, String name) {
         JsonDocument document = JsonDocument.parse(text, name, errors);
+        warnings.addAll(document.warnings());
         if (document.root() == null) {
             spoil(ConfigFields.all(), document::source);
         } else {

@@ -18,6 +18,7 @@ final class ConfigWarnings {
         warnings.addAll(ofReplicas(config.quorum(), config.cluster()));
         timeouts(config.quorum(), warnings);
         durability(config.wal(), warnings);
+        warnings.addAll(LikelyTypos.of(config));
         warnings.addAll(IgnoredSettings.of(config));
         return List.copyOf(warnings);
     }

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class JsonDocument {
     private final String name;
     private final List<ConfigError> errors;
     private final Map<String, JsonLocation> places = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
     private JsonNode root;
 
     private JsonDocument(String name, List<ConfigError> errors) {
@@ -102,6 +104,11 @@ final class JsonDocument {
         return root;
     }
 
+    /** Warnings about spellings, which the tree does not keep. */
+    List<String> warnings() {
+        return warnings;
+    }
+
     /** The source's name with the line and column where the value at this path stands. */
     String source(String path) {
         JsonLocation place = places.get(path);
@@ -142,8 +149,24 @@ final class JsonDocument {
                 }
                 yield array;
             }
+            case VALUE_NUMBER_FLOAT -> {
+                warnIfAmbiguous(parser.getText(), path);
+                yield scalar(parser);
+            }
             default -> scalar(parser);
         };
+    }
+
+    /** In quotes, 20.000 is an error. Without them it is valid JSON for 20, which existing files may rely on. */
+    private void warnIfAmbiguous(String number, String path) {
+        try {
+            Unit.refuseSeparators(number);
+        } catch (Unit.AmbiguousException e) {
+            if (warnings.size() < ConfigLoader.MAX_ERRORS) {
+                warnings.add(source(path) + ": " + path + " " + ConfigError.ambiguous(number)
+                        + ", whose dot is read as a decimal point. Write " + e.getMessage() + ".");
+            }
+        }
     }
 
     private static JsonNode scalar(JsonParser parser) throws IOException {

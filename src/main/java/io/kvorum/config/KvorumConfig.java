@@ -261,7 +261,7 @@ public record KvorumConfig(
         return json;
     }
 
-    private static <T> Object jsonOf(ConfigField<T> field, Settings settings) {
+    static <T> Object jsonOf(ConfigField<T> field, Settings settings) {
         return field.type().toJson(settings.get(field));
     }
 

@@ -86,9 +86,7 @@ public enum Unit {
      */
     public OptionalLong parse(String typed) {
         String text = strip(typed);
-        // Both a comma and a dot are a decimal point to some people, and separate thousands for others.
-        refuseSeparator(COMMA.matcher(text));
-        refuseSeparator(DOTTED_THOUSAND.matcher(text));
+        refuseSeparators(text);
         Optional<BigDecimal> amount =
                 BARE.matcher(text).matches() ? Optional.of(new BigDecimal(text)) : parseWithUnit(text);
         try {
@@ -98,6 +96,12 @@ public enum Unit {
         } catch (ArithmeticException fractionOrOverflow) {
             return OptionalLong.empty();
         }
+    }
+
+    /** Both a comma and a dot are a decimal point to some people, and separate thousands for others. */
+    static void refuseSeparators(String text) {
+        refuseSeparator(COMMA.matcher(text));
+        refuseSeparator(DOTTED_THOUSAND.matcher(text));
     }
 
     private static void refuseSeparator(Matcher parts) {

@@ -6,6 +6,7 @@ import io.kvorum.config.Address;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
+import io.kvorum.failure.SocketErrors;
 import io.kvorum.gateway.auth.AccessControl;
 import io.kvorum.http.HttpApi;
 import io.kvorum.http.internal.TakenCalls;
@@ -119,7 +120,7 @@ final class HttpVerticle extends VerticleBase {
                         "Cannot listen on "
                                 + new Address(
                                         config.http().host(), config.http().port()) + " (http.host, http.port): "
-                                + failure.getMessage(),
+                                + SocketErrors.describe(failure),
                         failure)));
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.failure.SocketErrors;
 import io.kvorum.port.Entropy;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
@@ -282,7 +283,7 @@ final class PeerHttp {
     static String reason(Throwable failure) {
         // Netty's wrapper only repeats the address.
         boolean isWrapped = failure instanceof ConnectException && failure.getCause() instanceof ConnectException;
-        return isWrapped ? failure.getCause().getMessage() : failure.getMessage();
+        return SocketErrors.describe(isWrapped ? failure.getCause() : failure);
     }
 
     /**

@@ -151,6 +151,8 @@ class MainTest extends CliTest {
                 "ls                          | did you mean \"list\"?",
                 "gett a                      | did you mean \"get\"?",
                 "--server a:1 gett a         | did you mean \"get\"?",
+                "status                      | did you mean \"cluster status\"?",
+                "get a --server :8081        | has no host; write \"localhost:8081\"",
                 "cluster node                | did you mean \"nodes\"?",
                 "get a --port 8081           | did you mean \"--server localhost:8081\"?",
                 "get a -p 8081               | did you mean \"--server localhost:8081\"?",

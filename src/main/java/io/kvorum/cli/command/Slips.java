@@ -27,7 +27,7 @@ public final class Slips {
             Map.entry("load", "import"),
             Map.entry("start", "server"),
             Map.entry("run", "server"),
-            Map.entry("status", "health"),
+            Map.entry("status", "cluster status"),
             Map.entry("nodes", "cluster nodes"),
             Map.entry("join", "cluster join"),
             Map.entry("leave", "cluster leave"));

@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
 /** Which nodes a client command asks, and for how long. */
 public final class Target {
     private static final String DEFAULT_SERVER = "localhost:8080";
+    private static final Pattern BARE_PORT = Pattern.compile(":?[1-9][0-9]{0,4}");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -69,12 +70,27 @@ public final class Target {
                 .filter(endpoint -> !endpoint.isEmpty())
                 .toList();
         try {
-            KvClientOptions options =
-                    KvClientOptions.of(endpoints).credentials(given).retryWrites(retryWrites);
+            KvClientOptions options = KvClientOptions.of(withoutBarePorts(endpoints, console))
+                    .credentials(given)
+                    .retryWrites(retryWrites);
             return timeout == null ? options : options.timeout(timeout());
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
+    }
+
+    /** A port alone would be taken for a host. Beside a usable address it only gets a warning, as the command can work. */
+    private List<String> withoutBarePorts(List<String> endpoints, Console console) {
+        List<String> ports =
+                endpoints.stream().filter(BARE_PORT.asMatchPredicate()).toList();
+        for (String port : ports) {
+            String problem = "\"" + port + "\" has no host; write \"localhost:" + port.replace(":", "") + "\"";
+            if (ports.size() == endpoints.size()) {
+                throw usage("The node address " + problem);
+            }
+            console.tell("warning: Ignoring a node address because " + problem);
+        }
+        return endpoints.stream().filter(endpoint -> !ports.contains(endpoint)).toList();
     }
 
     private Credentials credentials(Console console) {

@@ -3,6 +3,7 @@ package io.kvorum.cli.server;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.config.Address;
+import io.kvorum.config.BuildVersion;
 import io.kvorum.config.ConfigError;
 import io.kvorum.config.ConfigException;
 import io.kvorum.config.HttpConfig;
@@ -20,6 +21,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
 import io.vertx.core.transport.Transport;
 import java.io.PrintWriter;
@@ -65,7 +67,7 @@ public final class NodeLauncher implements ServerLauncher {
         List<String> jvmWarnings = JvmWarnings.ofThisJvm(args.env());
         if (args.checkConfig()) {
             loaded.overridden().forEach(value -> err.println("kvorum: note: " + value));
-            Stream.concat(config.warnings().stream(), jvmWarnings.stream())
+            Stream.concat(loaded.warnings().stream(), jvmWarnings.stream())
                     .forEach(warning -> err.println("kvorum: warning: " + warning));
             err.flush();
             out.println("The configuration is valid.");
@@ -76,14 +78,27 @@ public final class NodeLauncher implements ServerLauncher {
         if (config.isGuarded()) {
             Logging.keepAuditTrail();
         }
-        // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
-        LOG.info("Effective configuration: {}", new JacksonCodec().toString(config.toJson()));
-        // No warning, because the layers are there to override each other.
-        loaded.overridden().forEach(value -> LOG.info("{}", value));
+        logStart(loaded);
         jvmWarnings.forEach(LOG::warn);
         int status = runNode(loaded, args);
         Logging.flush();
         return status;
+    }
+
+    static void logStart(LoadedConfig loaded) {
+        LOG.info("Starting Kvorum {} on Java {}", BuildVersion.read(), Runtime.version());
+        // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
+        JacksonCodec codec = new JacksonCodec();
+        JsonObject changed = loaded.changedSettings();
+        LOG.info("Non-default settings: {}", changed.isEmpty() ? "none" : codec.toString(changed));
+        if (LOG.isDebugEnabled()) {
+            LOG.debug(
+                    "Effective configuration: {}",
+                    codec.toString(loaded.config().toJson()));
+        }
+        // No warning, because the layers are there to override each other.
+        loaded.overridden().forEach(value -> LOG.info("{}", value));
+        loaded.fileWarnings().forEach(LOG::warn);
     }
 
     private static LoadedConfig load(ServerArgs args) {
@@ -96,6 +111,8 @@ public final class NodeLauncher implements ServerLauncher {
         now.overridden().stream()
                 .filter(value -> atStart.overridden().stream().noneMatch(value::hasValueOf))
                 .forEach(value -> LOG.warn("{}", value));
+        List<String> known = atStart.warnings();
+        now.warnings().stream().filter(warning -> !known.contains(warning)).forEach(LOG::warn);
         return now.config();
     }
 

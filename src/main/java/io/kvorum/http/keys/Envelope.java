@@ -4,6 +4,8 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.MediaType;
+import io.kvorum.json.JsonShape;
+import java.nio.charset.StandardCharsets;
 
 /** Whether the body of a PUT is an envelope, the JSON object around a value, and how the client indicated that. */
 enum Envelope {
@@ -18,6 +20,7 @@ enum Envelope {
 
     private static final String BYTES = "Content-Type: " + MediaType.BYTES_NAME;
     private static final String AS_IT_IS = BYTES + " to store the body as is";
+    private static final String HOW_TO_WRAP = ". Send {\"value\":…}, or add ?raw to store a JSON body as the value";
 
     /**
      * Classifies the body of a PUT by its content type.
@@ -46,24 +49,39 @@ enum Envelope {
         return FORM;
     }
 
-    /** Extends the refusal of an unreadable body with advice on what the client may have meant. */
-    KvorumException explained(KvorumException refusal) {
+    /**
+     * Extends the refusal of an unreadable body with advice on what the client may have meant.
+     *
+     * @param isRaw whether the request said that its JSON is the value itself
+     */
+    KvorumException explained(KvorumException refusal, byte[] body, boolean isRaw) {
         if (refusal.code() != FailureCode.INVALID_REQUEST) {
             return refusal;
         }
+        String problem = refusal.getMessage() + (!isRaw && (this == FORM || isBareDocument(body)) ? HOW_TO_WRAP : "");
         return switch (this) {
+            case SAID -> new KvorumException(FailureCode.INVALID_REQUEST, problem, refusal.facts());
             case ASSUMED ->
                 new KvorumException(
                         FailureCode.INVALID_REQUEST,
-                        refusal.getMessage() + ". A body without a Content-Type is parsed as JSON; send " + AS_IT_IS,
+                        problem + ". A body without a Content-Type is parsed as JSON; send " + AS_IT_IS,
                         refusal.facts());
             case FORM ->
                 new KvorumException(
                         FailureCode.UNSUPPORTED_MEDIA_TYPE,
-                        refusal.getMessage() + ". A body sent as " + MediaType.FORM_NAME
-                                + " (curl -d) is parsed as JSON. Send valid JSON with Content-Type: application/json,"
-                                + " or use " + AS_IT_IS);
-            default -> refusal;
+                        problem + ". A body sent as " + MediaType.FORM_NAME + " (curl -d) is parsed as JSON; send "
+                                + AS_IT_IS);
+            case NONE -> refusal;
         };
+    }
+
+    /** Whether a body is valid JSON that does not even try to be an envelope. */
+    private static boolean isBareDocument(byte[] body) {
+        try {
+            JsonShape.readAny("The body", "value", body);
+            return !new String(body, StandardCharsets.UTF_8).contains("\"value");
+        } catch (KvorumException malformed) {
+            return false;
+        }
     }
 }

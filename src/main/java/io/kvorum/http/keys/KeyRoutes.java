@@ -204,7 +204,7 @@ public final class KeyRoutes {
             byte[] json = JsonBodies.withoutMark(body);
             return target.options().has(RequestFields.RAW) ? WriteBody.raw(json, rules) : WriteBody.put(json, rules);
         } catch (KvorumException refusal) {
-            throw envelope.explained(refusal);
+            throw envelope.explained(refusal, body, target.options().has(RequestFields.RAW));
         }
     }
 

@@ -272,7 +272,7 @@ final class ClusterMembers implements Members.Ports {
         for (Level known : Level.values()) {
             if (known.number() == level) {
                 LEVELS.info(
-                        "Upgraded to protocol level {}, which all members support. Starting with this level, {}",
+                        "Using protocol level {}, which all members support. Starting with this level, {}",
                         level,
                         known.added());
             }

@@ -2,6 +2,7 @@ package io.kvorum.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.config.BuildVersion;
 import io.kvorum.config.LoadedConfig;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.testing.LoggedLines;
@@ -56,6 +57,36 @@ class NodeLauncherTest {
             Files.writeString(file, "{\"storage\": {\"quotas\": {\"a\": 2}}}");
             assertThat(NodeLauncher.reload(args, atStart)).isEqualTo(atStart.config());
             assertThat(lines.all()).singleElement().asString().contains("KVORUM_STORAGE_QUOTAS overrides it");
+        }
+    }
+
+    @Test
+    void the_log_begins_with_the_version_and_the_changed_settings() {
+        try (LoggedLines lines = LoggedLines.of(NodeLauncher.class.getName())) {
+            NodeLauncher.logStart(LoadedConfig.of(Optional.empty(), Map.of(), Map.of("wal.fsync", "never")));
+
+            assertThat(lines.all().get(0)).contains("Starting Kvorum " + BuildVersion.read());
+            assertThat(lines.all().get(1)).endsWith("Non-default settings: {\"wal.fsync\":\"never\"}");
+        }
+    }
+
+    @Test
+    void a_likely_typo_is_warned_of_by_the_check_at_the_start_and_when_edited_in(@TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("node.json"), "{\"limits\": {\"connections\": 20.000}}");
+        ServerArgs args = new ServerArgs(Optional.of(file), new TreeMap<>(), false, true, false, Map.of());
+        LoadedConfig atStart = LoadedConfig.of(args.conf(), Map.of(), Map.of());
+
+        assertThat(new NodeLauncher(new PrintWriter(out), new PrintWriter(err)).run(args))
+                .isEqualTo(Exit.OK);
+        assertThat(err.toString()).contains("node.json:1:28: limits.connections has", "either 20 or 20000");
+        try (LoggedLines lines = LoggedLines.of(NodeLauncher.class.getName())) {
+            NodeLauncher.logStart(atStart);
+            assertThat(lines.all()).last().asString().contains("either 20 or 20000");
+
+            Files.writeString(file, "{\"storage\": {\"quotas\": {\"cache:*\": 2}}}");
+            NodeLauncher.reload(args, atStart);
+            assertThat(lines.all()).last().asString().contains("\"cache:*\" in storage.quotas looks like a pattern");
         }
     }
 }

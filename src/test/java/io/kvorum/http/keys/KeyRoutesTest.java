@@ -810,4 +810,17 @@ class KeyRoutesTest {
         assertThat(delete.status()).as(delete.text()).isEqualTo(200);
         assertThat(api.lastAsked(WriteRequest.class).context()).isEqualTo(longest);
     }
+
+    @ParameterizedTest
+    @CsvSource({"application/x-www-form-urlencoded, 415", "application/json, 400"})
+    void a_document_without_its_envelope_is_refused_with_both_ways_to_store_it(String type, int status) {
+        RawHttp.Answer put = api.sendBody("PUT", "/kv/k", "{\"name\":\"Ada\"}", "Content-Type", type);
+        assertThat(put.status()).isEqualTo(status);
+        assertThat(put.json().getString("detail"))
+                .contains("{\"value\":…}", "?raw")
+                .doesNotContain("valid JSON");
+
+        RawHttp.Answer raw = api.sendBody("PUT", "/kv/k?raw", "{", "Content-Type", type);
+        assertThat(raw.json().getString("detail")).contains("not valid JSON").doesNotContain("?raw");
+    }
 }
