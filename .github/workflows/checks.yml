@@ -1,0 +1,58 @@
+# Every step of .ci/run, in four jobs. src/docs/internals/ci.md describes the steps.
+name: Checks
+
+on:
+  workflow_call:
+    inputs:
+      full:
+        description: Run at the full depth, with fresh seeds
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: build
+            steps: verify lint install reproducible examples cluster-manager
+          - name: simulations
+            steps: units simulations mutants ${{ inputs.full && 'matrix fuzz' || '' }}
+          - name: processes
+            steps: processes released upgrades
+          - name: interfaces
+            steps: chart openapi console cluster languages
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the steps
+        env:
+          ARGUMENTS: ${{ inputs.full && 'full' || '' }} ${{ matrix.steps }}
+          CI_BASE: ${{ github.event.pull_request.base.sha }}
+        run: |
+          read -ra arguments <<<"$ARGUMENTS"
+          sudo --preserve-env=CI,CI_BASE,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.name }}
+          path: |
+            target/ci/*.log
+            target/*-reports
