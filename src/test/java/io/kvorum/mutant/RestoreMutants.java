@@ -6,8 +6,9 @@ import java.util.List;
 final class RestoreMutants {
     private static final String RUN = "cli/transfer/RestoreRun.java";
     private static final String TEST = "cli.transfer.RestoreRunTest#";
+    private static final String REPEATED = "cli.backup.RepeatedRestoreTest";
     private static final String WHY = "commands are not simulated";
-    private static final String REPEAT = "run.run(() -> again.hasNext() ? again.next() : null);";
+    private static final String REPEAT = "settleDoubts(restored, run, mode, clock, pace);";
     private static final String MISSING = "run.run(() -> nextMissing(backup, restored));";
 
     static final List<Mutant> ALL = List.of(
@@ -20,14 +21,24 @@ final class RestoreMutants {
                     .caughtByTest(
                             TEST + "a_second_interruption_does_not_hide_the_writes_that_the_first_left_in_doubt", WHY),
             Mutant.of("resume-skips-gaps", "A resumed restore continues after the last key that it finds.")
-                    .in(
-                            "cli/transfer/LineSet.java",
-                            "return bordersUpToLine % 2 == 1;",
-                            "return bordersUpToLine < length;")
+                    .in("cli/transfer/RestoredEntries.java", " && lines.get((int) index)", "")
                     .caughtByTest(TEST + "after_any_interruptions_a_quorum_has_every_key", WHY),
             Mutant.of("resume-compares-only-names", "Another value under a key of the backup is not other data.")
                     .in("cli/transfer/BackupComparison.java", " || !saved.puts().containsAll(held.puts())", "")
                     .caughtByTest(TEST + "keys_and_values_that_the_backup_lacks_are_reported", WHY),
+            Mutant.of("resume-undoes-writes", "A plain resume puts the file's values over restored keys.")
+                    .in(RUN, "if (mode == Mode.OVERWRITE) {", "if (mode != null) {")
+                    .caughtByTest(REPEATED, WHY),
+            Mutant.of("resume-trusts-a-missed-read", "A value that a linearizable read missed is not written again.")
+                    .in("cli/transfer/QuorumCheck.java", "create.accept(again);", "")
+                    .caughtByTest(
+                            TEST + "without_overwrite_only_the_values_that_a_majority_lacks_are_written_again", WHY),
+            Mutant.of("resume-drops-siblings", "`--missing-only --resume` takes a key with any value for restored.")
+                    .in("cli/backup/RestoreCommand.java", "resume ? Mode.MISSING_VALUES : ", "")
+                    .caughtByTest(REPEATED, WHY),
+            Mutant.of("restore-spans-two-clusters", "A command writes to two clusters that have the same name.")
+                    .in("cli/command/CheckedServers.java", " || differ(id, other.id)", "")
+                    .caughtByTest("cli.command.CheckedServersTest", WHY),
             Mutant.of("restore-gives-up-on-a-restart", "A restore waits only a minute for nodes that restart.")
                     .in(RUN, "Patience.forRestarts(cluster, report)", "new Patience(cluster, report)")
                     .caughtByTest(TEST + "nodes_may_be_down_for_minutes_but_not_for_ever", WHY),

@@ -61,6 +61,10 @@ public final class BackupCommand extends ClientCommand {
     private static final String STANDARD_OUTPUT = "-";
     private static final int DEFAULT_KEEP = 7;
     private static final String CONTINUE = "This backup is unfinished. Run the same command again to resume it";
+    private static final String DELETED =
+            "the unfinished backup was deleted. If the disk is full, free some space before the next run";
+    private static final String KEEP_FREES_NOTHING =
+            ". Lowering --keep frees none, because old backups are deleted only after a success";
     private static final String START_OVER = "This backup is unfinished and cannot be used. Run the command again";
 
     @Parameters(
@@ -259,7 +263,16 @@ public final class BackupCommand extends ClientCommand {
                 incomplete = writer.isIncomplete();
                 progress.done();
             };
-            destination.take(new NewBackup(header, compress, run.hasVersions(), pace, content));
+            try {
+                destination.take(new NewBackup(header, compress, run.hasVersions(), pace, content));
+            } catch (IOException e) {
+                if (goOn.equals(CONTINUE) && keysSoFar.getAsLong() > 0) {
+                    // Progress would offer to resume a file that is gone.
+                    progress.done();
+                    progress.warn(DELETED + (directory == null ? "" : KEEP_FREES_NOTHING));
+                }
+                throw e;
+            }
             if (written == 0 && !prefix.isEmpty()) {
                 progress.warn("there are no keys" + Writing.under(prefix));
             }

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
             "0:all keys were written (expired keys are skipped)",
             "1:the file cannot be read or parsed, or some entries were rejected",
             ExitStatusHelp.USAGE,
+            "4:--server names nodes of different clusters",
             "5:the cluster became unavailable and the import may be incomplete. Run it again"
         },
         footer = {
@@ -97,6 +98,7 @@ public final class ImportCommand extends ClientCommand {
         ImportOptions options = new ImportOptions(encoding, format, csv.options(), partial, emptyValues);
         ExpiryItems.TtlUnit unit = ttlUnit == null && csv.namesTtlInMillis() ? ExpiryItems.TtlUnit.MS : ttlUnit;
         askOften(cluster -> FileFailures.named("Reading", Input.name(file), () -> {
+            cluster.requireOneCluster();
             discover.applyTo(cluster, console());
             try (Input input = Input.open(file, console());
                     Items items = new ExpiryItems(Formats.open(input.stream(), options), zone, unit)) {

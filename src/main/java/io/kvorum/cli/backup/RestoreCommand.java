@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
                     + " keys were rejected",
             ExitStatusHelp.USAGE,
             "3:the backup is partial and --partial was not given",
-            "4:the cluster is not empty (use --resume, --missing-only or --overwrite), or is being upgraded",
+            "4:the cluster is not empty (use --resume, --missing-only or --overwrite) or is being upgraded, or"
+                    + " --server names nodes of different clusters",
             "5:the cluster became unavailable and the restore may be incomplete. Run it again with --resume"
         },
         footer = {
@@ -135,6 +136,7 @@ public final class RestoreCommand extends ClientCommand {
             if (resume) {
                 requireResumable();
             }
+            cluster.requireOneCluster();
             discover.applyTo(cluster, console());
             String source = BackupDirectory.resolve(file, console());
             try (Input raw = Input.open(source, console())) {
@@ -243,11 +245,20 @@ public final class RestoreCommand extends ClientCommand {
             RestoreRun restore = new RestoreRun(cluster, cluster::destination, progress);
             RestoredEntries restored =
                     resume ? compare(cluster, restore, source, scope, passes) : new RestoredEntries();
-            Mode mode = missingOnly ? Mode.MISSING_ONLY : Mode.OVERWRITE;
+            Mode mode = mode();
             ImportRun run = restore.write(backup, restored, mode, new SystemClock(), passes.follow(backup, restore));
+            Writing.warnOfMissingSiblings(
+                    run, progress::warn, isFile(file) ? "add --resume" : "name the backup's file and add --resume");
             Writing.finish(run, mode, backup, progress);
             return run;
         }
+    }
+
+    private Mode mode() {
+        if (missingOnly) {
+            return resume ? Mode.MISSING_VALUES : Mode.MISSING_ONLY;
+        }
+        return overwrite ? Mode.OVERWRITE : Mode.INTO_EMPTY;
     }
 
     private RestoredEntries compare(
@@ -261,13 +272,15 @@ public final class RestoreCommand extends ClientCommand {
         }
         try (Input input = Input.open(source, console())) {
             BackupReader backup = new BackupReader(input.stream(), scope);
-            RestoredEntries restored = restore.compare(backup, scope, passes.follow(backup, restore), key -> {
-                if (!acceptsOtherData) {
-                    throw notEmpty(
-                            "The cluster has a value that is not in this backup, at the key " + KeySpelling.of(key),
-                            "");
-                }
-            });
+            RestoredEntries restored =
+                    restore.compare(backup, scope, new SystemClock(), passes.follow(backup, restore), key -> {
+                        if (!acceptsOtherData) {
+                            throw notEmpty(
+                                    "The cluster has a value that is not in this backup, at the key "
+                                            + KeySpelling.of(key),
+                                    "");
+                        }
+                    });
             if (restored.count() > 0) {
                 console()
                         .tell("resuming: the cluster already has " + Writing.keys(restored.count()) + " of the backup");

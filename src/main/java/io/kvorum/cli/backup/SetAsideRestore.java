@@ -40,6 +40,7 @@ final class SetAsideRestore {
                 mode,
                 dryRun ? "Nothing was written" : "It is safe to run the same command again",
                 dryRun);
+        Writing.warnOfMissingSiblings(run, sentence -> console.tell("warning: " + sentence), "use --as-siblings");
         notFound.forEach(key -> console.tell("warning: the file does not contain " + KeySpelling.of(key)));
         if (keys.isEmpty() && run.foundNothing()) {
             console.tell("warning: the file has no keys" + Writing.under(prefix));

@@ -11,6 +11,7 @@ import io.kvorum.cli.transfer.Items;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.SystemClock;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /** What import and restore have in common: keys from a file into a cluster, and what became of them. */
 public final class Writing {
@@ -72,6 +73,14 @@ public final class Writing {
             run.run(items);
             finish(run, mode, items, progress);
             return run;
+        }
+    }
+
+    /** An application may have resolved such a key's siblings to one of them, so only the user can decide. */
+    static void warnOfMissingSiblings(ImportRun run, Consumer<String> warn, String remedy) {
+        if (run.incomplete() > 0) {
+            warn.accept("kept " + keys(run.incomplete()) + " with only some of the file's siblings (concurrent values)."
+                    + " If an earlier restore was interrupted, " + remedy + " to write the others");
         }
     }
 

@@ -29,12 +29,16 @@ public final class ClusterCalls implements Cluster, BackupPages {
     private static final long MAX_ROUTING_SECONDS = 5;
 
     private final Session session;
-    private final KvClientOptions options;
-    private final RawClient raw;
-    private final KvClient client;
     private final Tasks tasks;
+    private KvClientOptions options;
+    private RawClient raw;
+    private KvClient client;
     /** The nodes that take batches: those that the command was given, unless it {@linkplain #discover discovers} more. */
     private RawClient members;
+
+    private boolean discovers;
+    /** Null for a command that only reads. */
+    private CheckedServers servers;
 
     /** Null until the first batch. */
     private BatchSender batches;
@@ -46,11 +50,34 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     public ClusterCalls(Session session, KvClientOptions options) {
         this.session = session;
-        this.options = options;
-        this.raw = RawClient.http(session.vertx(), options);
-        this.members = raw;
-        this.client = KvClient.http(session.vertx(), options);
         this.tasks = new CommandTasks(session, options);
+        connect(options);
+    }
+
+    private void connect(KvClientOptions to) {
+        options = to;
+        raw = RawClient.http(session.vertx(), to);
+        members = discovers ? RawClient.http(session.vertx(), to.discover(true)) : raw;
+        client = KvClient.http(session.vertx(), to);
+        batches = null;
+    }
+
+    /** Uses only {@linkplain CheckedServers checked addresses} from now on. A command that writes calls this first. */
+    public void requireOneCluster() {
+        servers = new CheckedServers(session, options);
+    }
+
+    /** Begins a call at the addresses that may be used by now. If there are none, it fails like any call in an outage. */
+    private <T> Future<T> checked(Supplier<Future<T>> call) {
+        try {
+            KvClientOptions usable = servers == null ? options : servers.options();
+            if (!usable.endpoints().equals(options.endpoints())) {
+                connect(usable);
+            }
+        } catch (KvClientException outage) {
+            return Future.failedFuture(outage);
+        }
+        return call.get();
     }
 
     /**
@@ -63,6 +90,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     /** Also sends batches to the members that the command was not given. Call this before the first batch. */
     public void discover() {
+        discovers = true;
         members = RawClient.http(session.vertx(), options.discover(true));
     }
 
@@ -93,7 +121,8 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     @Override
     public Supplier<String> page(String prefix, String after) {
-        Future<RawClient.Page> coming = raw.page(prefix, after, PAGE_KEYS, readQuorum, acceptsTooFewReplicas);
+        Future<RawClient.Page> coming =
+                checked(() -> raw.page(prefix, after, PAGE_KEYS, readQuorum, acceptsTooFewReplicas));
         return () -> {
             RawClient.Page page = session.await(coming);
             notePartial(page.partial());
@@ -122,11 +151,13 @@ public final class ClusterCalls implements Cluster, BackupPages {
 
     @Override
     public Supplier<List<String>> batch(List<String> puts) {
-        if (batches == null) {
-            learnRouting();
-            batches = new BatchSender(members);
-        }
-        Future<List<String>> outcomes = batches.send(puts);
+        Future<List<String>> outcomes = checked(() -> {
+            if (batches == null) {
+                learnRouting();
+                batches = new BatchSender(members);
+            }
+            return batches.send(puts);
+        });
         return () -> session.await(outcomes);
     }
 
@@ -139,6 +170,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
         session.await(Future.any(reachesAllKeys, session.vertx().timer(MAX_ROUTING_SECONDS, TimeUnit.SECONDS)));
         if (reachesAllKeys.succeeded() && !reachesAllKeys.result()) {
             whenForwarded.run();
+            whenForwarded = () -> {};
         }
     }
 
@@ -171,23 +203,24 @@ public final class ClusterCalls implements Cluster, BackupPages {
     }
 
     public KeyPage firstKey(String prefix) {
-        return session.await(client.list(ListOptions.DEFAULT.prefix(prefix).limit(1)));
+        return session.await(
+                checked(() -> client.list(ListOptions.DEFAULT.prefix(prefix).limit(1))));
     }
 
     /** Which cluster answers. An older node does not say, and a proxy may hide the route; neither must cost a backup. */
     @Override
     public Origin origin() {
-        return origin(raw);
+        return origin(raw.ranges());
     }
 
     /** Like {@link #origin}, but asks the nodes that take the batches. */
     public Origin destination() {
-        return origin(members);
+        return origin(checked(() -> members.ranges()));
     }
 
-    private Origin origin(RawClient nodes) {
+    private Origin origin(Future<JsonObject> coming) {
         try {
-            JsonObject ranges = session.await(nodes.ranges());
+            JsonObject ranges = session.await(coming);
             return Origin.of(ranges.getString("cluster"), ranges.getString("clusterId"));
         } catch (KvClientException e) {
             if (Cluster.isOutage(e)) {

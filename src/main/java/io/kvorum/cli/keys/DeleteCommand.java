@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
             "0:the keys were deleted, or did not exist",
             "1:the node rejected the request, or you declined the confirmation prompt",
             ExitStatusHelp.USAGE,
-            "4:the --if-match condition failed, or the cluster must be upgraded to support this request",
+            "4:the --if-match condition failed, the cluster must be upgraded to support this request, or --server"
+                    + " names nodes of different clusters",
             "5:the cluster is unavailable, or the outcome is unknown; some keys may have been deleted"
         },
         footer = {
@@ -137,16 +138,16 @@ public final class DeleteCommand extends ClientCommand {
     }
 
     private void deleteMany(List<String> keys, DeleteOptions options) {
-        askMore((session, client) -> {
-            Deletion deletion = new Deletion(session, client, options);
+        ask(patient(), (session, servers) -> {
+            Deletion deletion = new Deletion(session, servers, options);
             if (!keys.isEmpty()) {
                 deletion.delete(keys);
             } else {
                 ListOptions list = ListOptions.of(all ? "" : prefix).timeout(target().timeout());
                 if (!yes) {
-                    ask(KeyCount.of(session, client, list.prefix(), new SystemClock()));
+                    ask(KeyCount.of(session, deletion.client(), list.prefix(), new SystemClock()));
                 }
-                KeyPages.each(session, client, list, page -> {
+                KeyPages.each(session, deletion::client, list, page -> {
                     deletion.delete(page.entries().stream().map(KeyEntry::key).toList());
                     if (page.partial() && page.next() == null) {
                         console()
@@ -165,6 +166,7 @@ public final class DeleteCommand extends ClientCommand {
             if (prefix != null && deletion.count() == 0) {
                 Slips.patternHint(prefix).ifPresent(console()::tell);
             }
+            return null;
         });
     }
 

@@ -1,6 +1,7 @@
 package io.kvorum.cli.keys;
 
 import io.kvorum.cli.backup.Writing;
+import io.kvorum.cli.command.CheckedServers;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.Failures;
 import io.kvorum.cli.command.Session;
@@ -9,19 +10,29 @@ import io.kvorum.client.BatchRequest;
 import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
+import io.kvorum.client.KvClientOptions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Deletes many keys on the thread of a command. */
 final class Deletion {
     private final Session session;
-    private final KvClient client;
+    private final CheckedServers servers;
+    private final Map<List<String>, KvClient> clients = new HashMap<>();
     private final DeleteOptions options;
     private long count;
 
-    Deletion(Session session, KvClient client, DeleteOptions options) {
+    Deletion(Session session, KvClientOptions servers, DeleteOptions options) {
         this.session = session;
-        this.client = client;
+        this.servers = new CheckedServers(session, servers);
         this.options = options;
+    }
+
+    /** A client of the addresses that may be used by now. */
+    KvClient client() {
+        KvClientOptions usable = servers.options();
+        return clients.computeIfAbsent(usable.endpoints(), changed -> KvClient.http(session.vertx(), usable));
     }
 
     /** Tries all of them; the first failure is thrown, and tells how many keys are surely deleted. */
@@ -29,7 +40,7 @@ final class Deletion {
         List<BatchRequest> requests =
                 keys.stream().map(key -> BatchRequest.delete(key, options)).toList();
         KvClientException failure = null;
-        for (BatchOutcome outcome : session.await(client.batch(requests))) {
+        for (BatchOutcome outcome : session.await(client().batch(requests))) {
             if (outcome.succeeded()) {
                 count++;
             } else if (failure == null) {

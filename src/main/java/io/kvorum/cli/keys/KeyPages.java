@@ -6,6 +6,7 @@ import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
 import io.vertx.core.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Walks through a list of keys on the thread of a command. */
 final class KeyPages {
@@ -20,8 +21,13 @@ final class KeyPages {
      * @return the last key when the limit left some out; else null
      */
     static String each(Session session, KvClient client, ListOptions options, Consumer<KeyPage> taker) {
+        return each(session, () -> client, options, taker);
+    }
+
+    /** The same with a client that may change between pages. */
+    static String each(Session session, Supplier<KvClient> client, ListOptions options, Consumer<KeyPage> taker) {
         int left = options.limit() == 0 ? Integer.MAX_VALUE : options.limit();
-        Future<KeyPage> coming = client.list(options.limit(Math.min(left, PAGE)));
+        Future<KeyPage> coming = client.get().list(options.limit(Math.min(left, PAGE)));
         while (true) {
             KeyPage page = session.await(coming);
             left -= options.limit() == 0
@@ -29,7 +35,7 @@ final class KeyPages {
                     : page.entries().size() + page.prefixes().size();
             boolean isLast = page.next() == null || left <= 0;
             if (!isLast) {
-                coming = client.list(options.after(page.next()).limit(Math.min(left, PAGE)));
+                coming = client.get().list(options.after(page.next()).limit(Math.min(left, PAGE)));
             }
             taker.accept(page);
             if (isLast) {

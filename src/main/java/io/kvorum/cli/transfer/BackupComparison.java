@@ -1,9 +1,9 @@
 package io.kvorum.cli.transfer;
 
 import io.kvorum.json.fast.Utf8;
+import io.kvorum.port.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Merges the keys of a cluster with those of a backup, both in key order, to find what is already restored. */
@@ -11,6 +11,7 @@ final class BackupComparison implements Sink {
     private static final int ENTRIES_PER_STEP = 1_000;
 
     private final Items backup;
+    private final Clock clock;
     private final Pace pace;
     private final Consumer<String> otherData;
     private final RestoredEntries restored = new RestoredEntries();
@@ -22,8 +23,9 @@ final class BackupComparison implements Sink {
     private long unreportedBytes;
 
     /** @param otherData hears of each key that has a value which the backup lacks */
-    BackupComparison(Items backup, Pace pace, Consumer<String> otherData) {
+    BackupComparison(Items backup, Clock clock, Pace pace, Consumer<String> otherData) {
         this.backup = backup;
+        this.clock = clock;
         this.pace = pace;
         this.otherData = otherData;
     }
@@ -42,14 +44,16 @@ final class BackupComparison implements Sink {
         Item.Entry saved = find(held.key());
         if (saved == null || !saved.puts().containsAll(held.puts())) {
             otherData.accept(held.key());
-        } else if (sorted(saved.puts()).equals(sorted(held.puts()))) {
+        } else if (isComplete(held, saved)) {
             restored.add(saved, EntryForm.newestTimestamp(json));
         }
     }
 
-    /** Siblings are ordered by their timestamps, which a restore does not keep. */
-    private static List<String> sorted(List<String> puts) {
-        return puts.size() == 1 ? puts : puts.stream().sorted().toList();
+    /** A key with duplicates is not complete: a retry has left them, and writing it again merges them. */
+    private boolean isComplete(Item.Entry held, Item.Entry saved) {
+        return held.distinctValues() == held.puts().size()
+                && held.puts()
+                        .containsAll(saved.withoutExpired(clock.wallMillis()).puts());
     }
 
     /** Reads the backup up to the key. Returns null if it lacks the key. */

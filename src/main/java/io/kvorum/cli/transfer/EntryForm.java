@@ -2,6 +2,7 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.json.JsonLines;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.version.ExpiryText;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -92,6 +94,33 @@ final class EntryForm {
         } catch (NotReadable e) {
             return new Item.Refused(line, RawJson.textOfMember(json, "key"), e.getMessage());
         }
+    }
+
+    /** The writes of the values that an item of a batch response shows; none if it cannot be read. */
+    static List<String> putsOfResponse(String json) {
+        try {
+            Map<String, String> members = RawJson.members(json);
+            members.keySet().removeIf(name -> !isMember(name));
+            return puts(members);
+        } catch (NotReadable e) {
+            return List.of();
+        }
+    }
+
+    /** The members of each write. A list and a batch response differ in their order, and in how they spell line ends. */
+    static Set<Map<String, String>> comparable(List<String> puts) {
+        Set<Map<String, String>> values = new HashSet<>();
+        for (String put : puts) {
+            try {
+                byte[] line = JsonLines.inOneLine((put + "\n").getBytes(StandardCharsets.UTF_8));
+                Map<String, String> members = RawJson.members(new String(line, StandardCharsets.UTF_8));
+                members.remove("key");
+                values.add(members);
+            } catch (NotReadable e) {
+                throw new IllegalArgumentException("A write must be a JSON object", e);
+            }
+        }
+        return values;
     }
 
     static String key(Map<String, String> members) throws NotReadable {

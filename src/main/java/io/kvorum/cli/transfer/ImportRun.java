@@ -2,10 +2,15 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
+import io.kvorum.version.ConflictPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -22,6 +27,7 @@ public final class ImportRun {
     private final Mode mode;
     private final Lookups lookups;
     private final Patience patience;
+    private final Batches batches;
     private final Pace pace;
     private final WriteWindow window = new WriteWindow();
     private Item readAhead;
@@ -33,21 +39,30 @@ public final class ImportRun {
     private long expired;
     private long existing;
     private long unfinished;
-    /** Set once the cluster has refused a condition for that reason. */
-    private boolean keepsSiblings;
+    private long incomplete;
+    /** Null until a response has revealed it. */
+    private ConflictPolicy policy;
 
     /** What a run does about values that are in the cluster. */
     public enum Mode {
         /** Plain writes. Where the cluster keeps siblings, a new value stands beside the old ones. */
         PUT,
+        /** Like {@link #PUT}, but removes the tombstones that a deleted key would keep as siblings. */
+        INTO_EMPTY,
         /** Replaces siblings too. */
         OVERWRITE,
         /** Writes only keys that have no value. */
         MISSING_ONLY,
+        /** Like {@link #MISSING_ONLY}, but also completes a key that has only some of its siblings. */
+        MISSING_VALUES,
         /** Like {@link #MISSING_ONLY}, but where the cluster keeps siblings, a new value stands beside the old ones. */
         AS_SIBLINGS,
         /** Writes nothing, and counts as {@link #MISSING_ONLY} would. */
-        DRY_RUN
+        DRY_RUN;
+
+        private boolean skipsExistingKeys() {
+            return this == MISSING_ONLY || this == MISSING_VALUES;
+        }
     }
 
     /** Hears of each key that is read before it would be written. */
@@ -72,15 +87,17 @@ public final class ImportRun {
         this.clock = clock;
         this.mode = mode;
         this.patience = patience;
+        this.batches = new Batches(cluster, patience);
         this.pace = pace;
     }
 
-    /** Counts keys that the cluster holds exactly as this run would write them. */
-    void countSkipped(long count) {
-        if (mode == Mode.MISSING_ONLY) {
-            existing += count;
+    /** Counts keys that the cluster holds exactly as this run would write them, of which some may have failed to reach a quorum. */
+    void countSkipped(long count, long failed) {
+        refused += failed;
+        if (mode.skipsExistingKeys()) {
+            existing += count - failed;
         } else {
-            keys += count;
+            keys += count - failed;
         }
     }
 
@@ -102,6 +119,11 @@ public final class ImportRun {
     /** Keys that were left alone because they have a value. */
     public long existing() {
         return existing;
+    }
+
+    /** Those of the {@linkplain #existing existing} keys that have only some of their siblings. */
+    public long incomplete() {
+        return incomplete;
     }
 
     /** Keys that are in flight, or have been read for the next round. */
@@ -129,7 +151,7 @@ public final class ImportRun {
             window.adapt(clock.nanoTime() - beganNanos, patience.rests() > rests);
             unfinished -= batch.size();
             report.moved(keys);
-            pace.advanced(puts(batch).stream().mapToLong(String::length).sum());
+            pace.advanced(Batches.puts(batch).stream().mapToLong(String::length).sum());
             batch = next;
         }
         if (broken != null) {
@@ -145,61 +167,67 @@ public final class ImportRun {
 
     /** Returns the next batch, which is read meanwhile. */
     private List<Item.Entry> write(List<Item.Entry> batch, Items items) {
-        boolean readsFirst = mode == Mode.MISSING_ONLY || mode == Mode.DRY_RUN;
-        List<String> requests = readsFirst ? gets(batch) : puts(batch);
+        boolean readsFirst = mode.skipsExistingKeys() || mode == Mode.DRY_RUN;
+        List<String> requests = readsFirst ? Batches.gets(batch) : Batches.puts(batch);
         Supplier<List<String>> coming = cluster.batch(requests);
         List<Item.Entry> next = read(items);
-        List<ItemOutcome> outcomes = outcomes(requests, coming);
+        List<ItemOutcome> outcomes = batches.outcomes(requests, coming);
         if (mode == Mode.DRY_RUN) {
             keys += missing(batch, outcomes).size();
-        } else if (mode == Mode.MISSING_ONLY) {
+        } else if (readsFirst) {
             create(missing(batch, outcomes));
         } else {
-            judge(batch, outcomes);
+            replace(judge(batch, outcomes, mode));
         }
         return next;
-    }
-
-    private static List<String> puts(List<Item.Entry> batch) {
-        return batch.stream().flatMap(entry -> entry.puts().stream()).toList();
-    }
-
-    private static List<String> gets(List<Item.Entry> batch) {
-        return batch.stream()
-                .map(entry -> "{\"op\":\"get\",\"key\":" + RawJson.string(entry.key()) + "}")
-                .toList();
     }
 
     /** Keys are read first because a conditional write reserves its key even when it fails. */
     private List<Item.Entry> missing(List<Item.Entry> batch, List<ItemOutcome> reads) {
         List<Item.Entry> missing = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
+            Item.Entry entry = batch.get(i);
             ItemOutcome read = reads.get(i);
             if (read.is(FailureCode.NOT_FOUND)) {
-                missing.add(batch.get(i));
-                lookups.found(batch.get(i).key(), false);
-            } else if (read.succeeded() || read.siblings()) {
-                existing++;
-                lookups.found(batch.get(i).key(), true);
+                missing.add(entry);
+                lookups.found(entry.key(), false);
+            } else if (!read.succeeded() && read.siblings() < 2) {
+                refuse(entry, read.reason());
+            } else if (mode == Mode.MISSING_VALUES && lacksSiblings(entry, read)) {
+                missing.add(entry);
             } else {
-                refuse(batch.get(i), read.reason());
+                existing++;
+                incomplete += mode == Mode.MISSING_ONLY && lacksSiblings(entry, read) ? 1 : 0;
+                lookups.found(entry.key(), true);
             }
         }
         return missing;
+    }
+
+    /** Whether the key has only some of the entry's values, in a cluster that could keep them all. */
+    private boolean lacksSiblings(Item.Entry entry, ItemOutcome read) {
+        if (entry.puts().size() == 1 || !read.showsOnlySomeOf(entry)) {
+            return false;
+        }
+        if (policy == null) {
+            ItemOutcome probe =
+                    batches.send(Batches.linearizableGets(List.of(entry))).get(0);
+            policy = probe.is(FailureCode.NEEDS_LWW) ? ConflictPolicy.SIBLINGS : ConflictPolicy.LWW;
+        }
+        return policy == ConflictPolicy.SIBLINGS;
     }
 
     /**
      * Writes keys without replacing any value, even one that has only just arrived. A cluster that keeps siblings takes no
      * conditions and needs none, because there a write without a context replaces nothing.
      */
-    private void create(List<Item.Entry> missing) {
-        List<Item.Entry> plain = keepsSiblings ? missing : createIfAbsent(missing);
-        judge(plain, send(puts(plain)));
+    void create(List<Item.Entry> missing) {
+        put(policy == ConflictPolicy.SIBLINGS ? missing : createIfAbsent(missing));
     }
 
     /** Returns the entries whose condition the cluster refused because it keeps siblings. */
     private List<Item.Entry> createIfAbsent(List<Item.Entry> missing) {
-        List<ItemOutcome> outcomes = send(missing.stream()
+        List<ItemOutcome> outcomes = batches.send(missing.stream()
                 .map(entry -> entry.puts().get(entry.puts().size() - 1))
                 .map(newest -> "{\"ifNoneMatch\":\"*\"," + newest.substring(1))
                 .toList());
@@ -207,11 +235,11 @@ public final class ImportRun {
         for (int i = 0; i < missing.size(); i++) {
             ItemOutcome outcome = outcomes.get(i);
             if (outcome.succeeded()) {
-                countWritten(missing.get(i), outcome);
+                countWritten(missing.get(i), 1);
             } else if (outcome.is(FailureCode.PRECONDITION_FAILED)) {
                 existing++;
             } else if (outcome.is(FailureCode.NEEDS_LWW)) {
-                keepsSiblings = true;
+                policy = ConflictPolicy.SIBLINGS;
                 plain.add(missing.get(i));
             } else if (outcome.is(FailureCode.LEVEL_NOT_REACHED)) {
                 throw new StoppedException(outcome.code(), outcome.detail());
@@ -222,19 +250,16 @@ public final class ImportRun {
         return plain;
     }
 
-    private void countWritten(Item.Entry entry, ItemOutcome last) {
+    /** @param siblings how many the key had after the writes */
+    private void countWritten(Item.Entry entry, int siblings) {
         keys++;
-        int values = entry.puts().size();
-        if (values > 1 && !last.siblings()) {
+        int values = entry.distinctValues();
+        if (values > 1 && siblings == 1) {
             refuse(
                     entry,
                     "only the newest of " + values + " siblings (concurrent values) was kept, because this"
                             + " cluster uses last-write-wins");
         }
-    }
-
-    private List<ItemOutcome> send(List<String> requests) {
-        return requests.isEmpty() ? List.of() : outcomes(requests, cluster.batch(requests));
     }
 
     private List<Item.Entry> read(Items items) {
@@ -249,7 +274,7 @@ public final class ImportRun {
             if (item instanceof Item.Refused bad) {
                 refuse(bad);
             } else if (item instanceof Item.Entry whole) {
-                Item.Entry entry = withoutExpired(whole);
+                Item.Entry entry = whole.withoutExpired(clock.wallMillis());
                 if (entry.puts().isEmpty()) {
                     expired++;
                     continue;
@@ -264,13 +289,6 @@ public final class ImportRun {
             }
         }
         return batch;
-    }
-
-    private Item.Entry withoutExpired(Item.Entry entry) {
-        long now = clock.wallMillis();
-        List<String> puts = new ArrayList<>(entry.puts());
-        puts.removeIf(put -> EntryForm.hasExpired(put, now));
-        return new Item.Entry(entry.line(), entry.key(), puts);
     }
 
     private Item next(Items items) {
@@ -296,47 +314,9 @@ public final class ImportRun {
         report.refused(item.line(), item.description());
     }
 
-    /** Waits for the outcomes, and repeats what failed for the moment. */
-    private List<ItemOutcome> outcomes(List<String> puts, Supplier<List<String>> first) {
-        ItemOutcome[] all = new ItemOutcome[puts.size()];
-        List<Integer> left = new ArrayList<>();
-        for (int i = 0; i < all.length; i++) {
-            left.add(i);
-        }
-        Supplier<List<String>> outcomes = first;
-        while (true) {
-            List<String> asked = left.stream().map(puts::get).toList();
-            List<String> answers = patience.ask(() -> cluster.batch(asked), outcomes);
-            List<Integer> failed = new ArrayList<>();
-            for (int i = 0; i < answers.size(); i++) {
-                ItemOutcome outcome = ItemOutcome.read(answers.get(i));
-                all[left.get(i)] = outcome;
-                if (outcome.passing()) {
-                    failed.add(left.get(i));
-                }
-            }
-            if (failed.size() < left.size()) {
-                patience.moved();
-            }
-            if (failed.isEmpty()) {
-                return List.of(all);
-            }
-            ItemOutcome last = all[failed.get(0)];
-            if (!patience.rested(last.detail())) {
-                throw new StoppedException(last.code(), last.detail());
-            }
-            left = failed;
-            outcomes = cluster.batch(left.stream().map(puts::get).toList());
-        }
-    }
-
-    private void judge(List<Item.Entry> batch, List<ItemOutcome> outcomes) {
-        judge(batch, outcomes, mode == Mode.OVERWRITE);
-    }
-
-    /** @param replacesSiblings whether a key that has siblings now is written once more, to remove those that it had before */
-    private void judge(List<Item.Entry> batch, List<ItemOutcome> outcomes, boolean replacesSiblings) {
-        List<Item.Entry> again = new ArrayList<>();
+    /** Counts the entries that are finished, and returns the others with the context of the siblings that must go. */
+    private Map<Item.Entry, String> judge(List<Item.Entry> batch, List<ItemOutcome> outcomes, Mode rule) {
+        Map<Item.Entry, String> toReplace = new LinkedHashMap<>();
         int at = 0;
         for (Item.Entry entry : batch) {
             List<ItemOutcome> own = outcomes.subList(at, at + entry.puts().size());
@@ -345,27 +325,58 @@ public final class ImportRun {
                     .filter(outcome -> !outcome.succeeded())
                     .findFirst()
                     .orElse(null);
-            ItemOutcome last = own.get(own.size() - 1);
+            // After a retry, the last write in the list may not be the last that ran.
+            ItemOutcome fullest = Collections.max(own, Comparator.comparingInt(ItemOutcome::siblings));
+            int values = entry.distinctValues();
             if (failed != null) {
-                refuse(entry, failed.reason());
-            } else if (replacesSiblings && last.siblings()) {
-                again.add(withContext(entry, last.context()));
+                refuse(entry, reason(entry, failed));
+            } else if (fullest.siblings() > values
+                    && (rule == Mode.OVERWRITE
+                            || (rule == Mode.INTO_EMPTY && own.stream().allMatch(one -> one.values() <= values)))) {
+                toReplace.put(entry, fullest.context());
             } else {
-                countWritten(entry, last);
+                countWritten(entry, fullest.siblings());
             }
         }
-        if (!again.isEmpty()) {
-            judge(again, send(puts(again)), false);
-        }
+        return toReplace;
     }
 
-    /** The context covers both the earlier values and those just written, so each of the latter must be written again. */
-    private static Item.Entry withContext(Item.Entry entry, String context) {
-        return new Item.Entry(
-                entry.line(),
-                entry.key(),
-                entry.puts().stream()
-                        .map(put -> "{\"context\":" + context + "," + put.substring(1))
-                        .toList());
+    /**
+     * Replaces each key's siblings with its first value, and then adds all values without a context. Only such a write
+     * merges with an equal sibling, which a retry or a simultaneous run may have written.
+     */
+    private void replace(Map<Item.Entry, String> contexts) {
+        List<Item.Entry> entries = List.copyOf(contexts.keySet());
+        List<ItemOutcome> outcomes = batches.send(entries.stream()
+                .map(entry -> "{\"context\":" + contexts.get(entry) + ","
+                        + entry.puts().get(0).substring(1))
+                .toList());
+        List<Item.Entry> left = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            Item.Entry entry = entries.get(i);
+            ItemOutcome outcome = outcomes.get(i);
+            if (!outcome.succeeded()) {
+                refuse(entry, reason(entry, outcome));
+            } else if (entry.puts().size() > 1 || outcome.siblings() > 1) {
+                left.add(entry);
+            } else {
+                keys++;
+            }
+        }
+        put(left);
+    }
+
+    private void put(List<Item.Entry> entries) {
+        judge(entries, batches.send(Batches.puts(entries)), Mode.PUT);
+    }
+
+    /** A node advises merging the siblings, which nobody can do with those that are still in the file. */
+    private static String reason(Item.Entry entry, ItemOutcome failed) {
+        if (!failed.is(FailureCode.TOO_MANY_SIBLINGS) || entry.puts().size() == 1) {
+            return failed.reason();
+        }
+        return "its " + entry.distinctValues() + " siblings (concurrent values), plus any that the cluster already had,"
+                + " exceed limits.siblings. Raise that setting on all nodes, and run the command again, with --resume"
+                + " for a backup (" + failed.code() + ")";
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.cli.transfer;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What stands at one place of a file that somebody imports. */
 public sealed interface Item {
@@ -21,6 +23,16 @@ public sealed interface Item {
 
         public Entry {
             puts = List.copyOf(puts);
+        }
+
+        Entry withoutExpired(long nowMillis) {
+            List<String> live = new ArrayList<>(puts);
+            return live.removeIf(put -> EntryForm.hasExpired(put, nowMillis)) ? new Entry(line, key, live) : this;
+        }
+
+        /** Equal siblings become one when they are written. */
+        int distinctValues() {
+            return puts.size() == 1 ? 1 : Set.copyOf(puts).size();
         }
 
         /** The work of writing it, in characters. */

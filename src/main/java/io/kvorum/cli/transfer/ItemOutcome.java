@@ -2,25 +2,27 @@ package io.kvorum.cli.transfer;
 
 import io.kvorum.cli.transfer.RawJson.NotReadable;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.MalformedRecordException;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * What became of one read or write of a batch.
  *
  * @param code of a failure, empty for none
- * @param siblings whether other values stand beside the one that was written
- * @param context covers all that stand there, as JSON; may be null unless there are siblings
+ * @param siblings how many the key has, tombstones included; 1 unless the response lists several
+ * @param json the response
  */
-record ItemOutcome(String code, String detail, boolean siblings, String context) {
+record ItemOutcome(String code, String detail, int siblings, String json) {
     /** In the write as it was sent, which is no place in the file. */
     private static final Pattern PLACE = Pattern.compile(" \\(line 1, column [0-9]+\\)");
 
-    private static final ItemOutcome ONLY_VALUE = new ItemOutcome("", "", false, null);
-
     static ItemOutcome read(String json) {
         if (json.startsWith("{\"status\":200,") && !json.contains("\"siblings\"")) {
-            return ONLY_VALUE;
+            return new ItemOutcome("", "", 1, json);
         }
         try {
             Map<String, String> members = RawJson.members(json);
@@ -32,10 +34,12 @@ record ItemOutcome(String code, String detail, boolean siblings, String context)
                     detail == null
                             ? "the write failed, and the node gave no reason"
                             : PLACE.matcher(detail).replaceAll(""),
-                    members.containsKey("siblings"),
-                    members.get("context"));
+                    code == null && members.containsKey("siblings")
+                            ? RawJson.elements(members.get("siblings")).size()
+                            : 1,
+                    json);
         } catch (NotReadable e) {
-            return new ItemOutcome("error", "cannot parse the node's response: " + e.getMessage(), false, null);
+            return new ItemOutcome("error", "cannot parse the node's response: " + e.getMessage(), 1, "{}");
         }
     }
 
@@ -45,6 +49,35 @@ record ItemOutcome(String code, String detail, boolean siblings, String context)
 
     boolean is(FailureCode failure) {
         return code.equals(failure.code());
+    }
+
+    /** Covers all siblings, as JSON. */
+    String context() {
+        return RawJson.string(RawJson.textOfMember(json, "context"));
+    }
+
+    /** How many of the siblings are not tombstones. */
+    int values() {
+        return siblings == 1 ? 1 : EntryForm.putsOfResponse(json).size();
+    }
+
+    /** Whether a read has found at least one of the entry's values, but not all. */
+    boolean showsOnlySomeOf(Item.Entry entry) {
+        Set<Map<String, String>> saved = EntryForm.comparable(entry.puts());
+        Set<Map<String, String>> held = EntryForm.comparable(EntryForm.putsOfResponse(json));
+        return !held.containsAll(saved) && !Collections.disjoint(held, saved);
+    }
+
+    /** The timestamp of the key's latest write, as text that sorts by time, or empty. For a delete, only the context has it. */
+    String newestTimestamp(String key) {
+        String context = RawJson.textOfMember(json, "context");
+        try {
+            return context == null
+                    ? ""
+                    : ContextToken.decode(key, context).timestamp().toString();
+        } catch (MalformedRecordException ofAnotherVersion) {
+            return "";
+        }
     }
 
     /** Why it failed, for a message. */

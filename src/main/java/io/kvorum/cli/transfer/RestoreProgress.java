@@ -32,7 +32,7 @@ public final class RestoreProgress {
     /** Begins a pass in which this run compares or writes the backup, and returns the pace for it. */
     public Pace follow(BackupReader backup, RestoreRun run) {
         BackupReader reader = backup.reportingTo(pace);
-        // The keys in doubt are written before any is read.
+        // The keys in doubt may be written before any is read.
         share = () -> Math.max(0, reader.keys() - run.unfinished()) / keys;
         return pace;
     }

@@ -14,11 +14,12 @@ import java.util.function.Supplier;
  * Writes a backup into a cluster, so that a restart of either side loses no finished work.
  *
  * <ol>
- *   <li>The run waits for nodes that restart, and fails if they return as another cluster.
+ *   <li>The run waits for nodes that restart, and stops before its next batch if they return as another cluster.
  *   <li>It keeps no state of its own. The next run {@linkplain #compare compares} the cluster with the backup, value by
  *       value, which finds the gaps that concurrent batches have left.
- *   <li>That run first repeats the writes that may lack a quorum, and only then writes what is missing. Otherwise a second
+ *   <li>That run first settles the writes that may lack a quorum, and only then writes what is missing. Otherwise a second
  *       interruption would hide them behind newer writes.
+ *   <li>Only {@link Mode#OVERWRITE} replaces the value of a key that the comparison found restored.
  * </ol>
  */
 public final class RestoreRun {
@@ -31,7 +32,7 @@ public final class RestoreRun {
 
     /** @param identity asks which cluster responds, the first time right now */
     public RestoreRun(Cluster cluster, Supplier<Origin> identity, Report report) {
-        this.cluster = cluster;
+        this.cluster = new SameCluster(cluster);
         this.identity = identity;
         this.report = report;
         this.patience = Patience.forRestarts(cluster, report);
@@ -47,29 +48,45 @@ public final class RestoreRun {
      *
      * @param otherData hears of each key with the prefix that has a value which the backup lacks
      */
-    public RestoredEntries compare(Items backup, String prefix, Pace pace, Consumer<String> otherData)
+    public RestoredEntries compare(Items backup, String prefix, Clock clock, Pace pace, Consumer<String> otherData)
             throws IOException {
-        BackupComparison comparison = new BackupComparison(backup, pace, otherData);
+        BackupComparison comparison = new BackupComparison(backup, clock, pace, otherData);
         new ExportRun(cluster, Report.IGNORED, patience).run(prefix, null, comparison);
         return comparison.restored();
     }
 
     /**
-     * Writes the backup, except for what is restored and not in doubt.
+     * Writes the backup, except for what is restored.
      *
      * @return the run, whose counts include what was skipped
      */
     public ImportRun write(Items backup, RestoredEntries restored, Mode mode, Clock clock, Pace pace)
             throws IOException {
-        ImportRun run = new ImportRun(cluster, report, clock, mode, ImportRun.Lookups.IGNORED, patience, pace);
+        ImportRun run = newRun(mode, clock, pace);
         unfinished = run::unfinished;
-        List<Item.Entry> inDoubt = restored.inDoubt();
-        Iterator<Item.Entry> again = inDoubt.iterator();
-        run.run(() -> again.hasNext() ? again.next() : null);
+        settleDoubts(restored, run, mode, clock, pace);
         run.run(() -> nextMissing(backup, restored));
-        run.countSkipped(restored.count() - inDoubt.size());
         requireSameCluster();
         return run;
+    }
+
+    private ImportRun newRun(Mode mode, Clock clock, Pace pace) {
+        return new ImportRun(cluster, report, clock, mode, ImportRun.Lookups.IGNORED, patience, pace);
+    }
+
+    /** Brings what is in doubt to a quorum, and adds all that is restored to the run's counts. */
+    private void settleDoubts(RestoredEntries restored, ImportRun run, Mode mode, Clock clock, Pace pace)
+            throws IOException {
+        List<RestoredEntries.Written> inDoubt = restored.inDoubt();
+        if (mode == Mode.OVERWRITE) {
+            Iterator<RestoredEntries.Written> again = inDoubt.iterator();
+            run.run(() -> again.hasNext() ? again.next().entry() : null);
+            run.countSkipped(restored.count() - inDoubt.size(), 0);
+        } else {
+            ImportRun repeats = newRun(Mode.AS_SIBLINGS, clock, pace);
+            new QuorumCheck(new Batches(cluster, patience), clock, repeats::create).run(inDoubt, pace);
+            run.countSkipped(restored.count(), repeats.refused());
+        }
     }
 
     /** How many keys have been read in order to be written, and are not written yet. */
@@ -85,9 +102,34 @@ public final class RestoreRun {
         return item;
     }
 
+    /** Checks the cluster's id before each batch, retries included. */
+    private final class SameCluster implements Cluster {
+        private final Cluster any;
+
+        SameCluster(Cluster any) {
+            this.any = any;
+        }
+
+        @Override
+        public Supplier<String> page(String prefix, String after) {
+            return any.page(prefix, after);
+        }
+
+        @Override
+        public Supplier<List<String>> batch(List<String> puts) {
+            requireSameCluster();
+            return any.batch(puts);
+        }
+
+        @Override
+        public void rest(long millis) {
+            any.rest(millis);
+        }
+    }
+
     private void requireSameCluster() {
-        Origin now = identify();
-        if (target.isKnown() && now.isKnown() && !target.equals(now)) {
+        Origin now = target.isKnown() ? identify() : Origin.UNKNOWN;
+        if (now.isKnown() && !target.equals(now)) {
             throw new StoppedException(
                     FailureCode.UNAVAILABLE.code(),
                     "The cluster id changed during the restore, so keys that were written before may be lost."

@@ -1,5 +1,7 @@
 package io.kvorum.cli.transfer;
 
+import java.io.IOException;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -15,22 +17,30 @@ public final class RestoredEntries {
     /** A round ends with the entry that fills its window, and that entry counts as one window at most. */
     private static final long MAX_ROUND = 2 * WriteWindow.MAX;
 
-    private final LineSet lines = new LineSet();
+    /** One bit for each line from the first restored one on: 12 MB for 100 million keys, and 256 MiB at most. */
+    private final BitSet lines = new BitSet();
+
     private final PriorityQueue<Written> newest = new PriorityQueue<>(Comparator.comparing(Written::timestamp));
     private long newestWeight;
     private long count;
+    private long firstLine;
 
-    private record Written(Item.Entry entry, String timestamp) {
+    /** @param timestamp that of the entry's newest value in the cluster */
+    record Written(Item.Entry entry, String timestamp) {
         long weight() {
             return Math.min(entry.weight(), WriteWindow.MAX);
         }
     }
 
-    /** Adds the next entry of the file. If too many gaps precede it, it is left out and so written again. */
-    void add(Item.Entry entry, String timestamp) {
-        if (!lines.add(entry.line())) {
-            return;
+    /** Adds the next entry of the file. */
+    void add(Item.Entry entry, String timestamp) throws IOException {
+        if (count == 0) {
+            firstLine = entry.line();
         }
+        if (entry.line() - firstLine >= Integer.MAX_VALUE) {
+            throw new IOException("--resume can compare about 2 billion keys at most. Resume in parts with --prefix");
+        }
+        lines.set((int) (entry.line() - firstLine));
         count++;
         Written written = new Written(entry, timestamp);
         newest.add(written);
@@ -41,7 +51,8 @@ public final class RestoredEntries {
     }
 
     boolean contains(Item item) {
-        return lines.contains(item.line());
+        long index = item.line() - firstLine;
+        return index >= 0 && index < lines.length() && lines.get((int) index);
     }
 
     public long count() {
@@ -49,10 +60,9 @@ public final class RestoredEntries {
     }
 
     /** In the order of the file. */
-    List<Item.Entry> inDoubt() {
+    List<Written> inDoubt() {
         return newest.stream()
-                .map(Written::entry)
-                .sorted(Comparator.comparingLong(Item.Entry::line))
+                .sorted(Comparator.comparingLong(written -> written.entry().line()))
                 .toList();
     }
 }

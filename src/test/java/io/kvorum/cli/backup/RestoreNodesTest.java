@@ -150,8 +150,8 @@ class RestoreNodesTest extends CliTest {
                 BackupReader reader = new BackupReader(Files.newInputStream(Path.of(backup)))) {
             ClusterCalls real = calls(session);
             RestoreRun run = new RestoreRun(new Interrupted(real), real::destination, Report.IGNORED);
-            assertThatThrownBy(() ->
-                            run.write(reader, new RestoredEntries(), Mode.OVERWRITE, new ManualClock(), Pace.UNLIMITED))
+            assertThatThrownBy(() -> run.write(
+                            reader, new RestoredEntries(), Mode.INTO_EMPTY, new ManualClock(), Pace.UNLIMITED))
                     .isInstanceOf(CancellationException.class);
         }
         List<String> before = held();

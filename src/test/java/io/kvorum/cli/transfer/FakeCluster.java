@@ -80,7 +80,7 @@ final class FakeCluster implements Cluster {
             }
             values.remove(value);
             values.add(value);
-            String siblings = values.size() > 1 ? ",\"siblings\":[]" : "";
+            String siblings = values.size() > 1 ? ",\"siblings\":[{" + String.join("},{", values) + "}]" : "";
             return "{\"status\":200,\"context\":\"" + values.size() + "\"" + siblings + "}";
         } catch (NotReadable e) {
             throw new AssertionError(put, e);

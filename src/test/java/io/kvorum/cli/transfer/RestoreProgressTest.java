@@ -81,7 +81,7 @@ class RestoreProgressTest {
         saveAndVerify(VALUE);
         cluster.keys.put("z", List.of(VALUE));
         BackupReader backup = open("");
-        run.compare(backup, "", progress.follow(backup, run), other -> {});
+        run.compare(backup, "", clock, progress.follow(backup, run), other -> {});
         assertSteadyProgress();
     }
 }

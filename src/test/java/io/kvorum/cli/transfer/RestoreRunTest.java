@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.cli.transfer.ImportRun.Mode;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Seeds;
+import io.kvorum.version.ContextToken;
+import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.VectorClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -29,6 +32,7 @@ class RestoreRunTest {
     /** How many of these small entries are in flight at most. Twice as many are in doubt afterwards. */
     private static final int ROUND = 8_192;
 
+    private static final long FIRST_MILLIS = 1_000_000;
     private static final String SAVED = "\"saved\"";
     private static final List<Item.Entry> BACKUP = IntStream.range(0, KEYS)
             .mapToObj(
@@ -37,6 +41,7 @@ class RestoreRunTest {
 
     private final List<String> otherData = new ArrayList<>();
     private Model cluster = new Model(new Random(1));
+    private Mode mode = Mode.OVERWRITE;
     private long pacedBytes;
 
     private record Held(String value, long timestamp, boolean hasQuorum) {}
@@ -49,7 +54,7 @@ class RestoreRunTest {
         final TreeMap<String, Held> keys = new TreeMap<>();
         final Random random;
         Origin origin = Origin.of("kv", "first");
-        long time = 1_000_000;
+        long time = FIRST_MILLIS;
         long writes;
         long killedAtWrite = Long.MAX_VALUE;
         long downMillis;
@@ -64,7 +69,7 @@ class RestoreRunTest {
                     .entrySet().stream().limit(1_000).toList();
             String entries = page.stream()
                     .map(held -> "{\"key\":\"" + held.getKey() + "\",\"timestamp\":\""
-                            + held.getValue().timestamp() + "\",\"value\":"
+                            + HybridTimestamp.ofMillis(held.getValue().timestamp()) + "\",\"value\":"
                             + held.getValue().value() + "}")
                     .collect(Collectors.joining(","));
             String next =
@@ -77,11 +82,17 @@ class RestoreRunTest {
             if (downMillis > 0) {
                 return () -> Collections.nCopies(puts.size(), "{\"status\":503,\"code\":\"not_ready\"}");
             }
+            if (puts.get(0).contains("linearizable")) {
+                List<String> reads = puts.stream()
+                        .map(get -> read(RawJson.textOfMember(get, "key")))
+                        .toList();
+                return () -> reads;
+            }
             writes += puts.size();
             boolean isKilled = writes >= killedAtWrite;
             for (String put : puts) {
                 if (!isKilled || random.nextBoolean()) {
-                    put(put.substring(8, put.indexOf('"', 8)), SAVED, !isKilled || random.nextBoolean());
+                    put(RawJson.textOfMember(put, "key"), SAVED, !isKilled || random.nextBoolean());
                 }
             }
             if (isKilled) {
@@ -89,6 +100,23 @@ class RestoreRunTest {
                 throw new Killed();
             }
             return () -> Collections.nCopies(puts.size(), "{\"status\":200,\"key\":\"\"}");
+        }
+
+        /** The majority of a linearizable read either misses a value that has no quorum, or gives it one. */
+        private String read(String key) {
+            Held held = keys.get(key);
+            if (!held.hasQuorum() && random.nextBoolean()) {
+                // The majority may also hold a tombstone from before the restore.
+                return "{\"status\":404,\"code\":\"not_found\""
+                        + (random.nextBoolean() ? context(key, FIRST_MILLIS) : "") + "}";
+            }
+            keys.put(key, new Held(held.value(), held.timestamp(), true));
+            return "{\"status\":200" + context(key, held.timestamp()) + "}";
+        }
+
+        private static String context(String key, long millis) {
+            return ",\"context\":\""
+                    + new ContextToken(VectorClock.empty(), HybridTimestamp.ofMillis(millis)).encode(key) + "\"";
         }
 
         void put(String key, String value, boolean hasQuorum) {
@@ -116,8 +144,8 @@ class RestoreRunTest {
 
     private ImportRun resume(RestoreRun run, int keys) {
         try {
-            RestoredEntries restored = run.compare(backup(keys), "", Pace.UNLIMITED, otherData::add);
-            return run.write(backup(keys), restored, Mode.OVERWRITE, new ManualClock(), bytes -> pacedBytes += bytes);
+            RestoredEntries restored = run.compare(backup(keys), "", new ManualClock(), Pace.UNLIMITED, otherData::add);
+            return run.write(backup(keys), restored, mode, new ManualClock(), bytes -> pacedBytes += bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -143,6 +171,7 @@ class RestoreRunTest {
     void after_any_interruptions_a_quorum_has_every_key() {
         Seeds.forEach(4, (random, number) -> {
             cluster = new Model(random);
+            mode = number % 2 == 0 ? Mode.OVERWRITE : Mode.INTO_EMPTY;
             for (int kills = 0; kills < 3 && cluster.keys.size() < KEYS - ROUND; kills++) {
                 cluster.downMillis = random.nextInt(600_000);
                 killAfter(1 + random.nextInt(KEYS - cluster.keys.size()));
@@ -193,6 +222,23 @@ class RestoreRunTest {
         RestoreRun run = begin();
         cluster.origin = Origin.of("kv", "second");
         assertThatThrownBy(() -> resume(run, 10)).hasMessageContaining("cluster id changed");
+        assertThat(cluster.writes).isZero();
+    }
+
+    @Test
+    void a_cluster_that_is_wiped_meanwhile_gets_no_further_batch() {
+        Pace wipe = bytes -> cluster.origin = Origin.of("kv", "second");
+        assertThatThrownBy(() -> begin().write(backup(KEYS), new RestoredEntries(), mode, new ManualClock(), wipe))
+                .hasMessageContaining("cluster id changed");
+        assertThat(cluster.keys.size()).isBetween(1, ROUND);
+    }
+
+    @Test
+    void without_overwrite_only_the_values_that_a_majority_lacks_are_written_again() {
+        mode = Mode.INTO_EMPTY;
+        IntStream.range(0, 1_000).forEach(i -> cluster.put(key(i), SAVED, i % 10 != 0));
+        finish(1_000);
+        assertThat(cluster.writes).isBetween(1L, 100L);
     }
 
     @Test
@@ -202,14 +248,19 @@ class RestoreRunTest {
     }
 
     @Test
-    void the_set_of_restored_lines_has_a_limit() {
-        LineSet lines = new LineSet();
-        IntStream.range(0, LineSet.MAX_RANGES).forEach(i -> lines.add(3L * i));
-        long last = 3L * (LineSet.MAX_RANGES - 1);
-        assertThat(lines.add(last + 1)).isTrue();
-        assertThat(lines.add(last + 3)).isFalse();
-        assertThat(List.of(0L, 1L, 2L, 3L, last + 1, last + 2, last + 3))
-                .filteredOn(lines::contains)
-                .containsExactly(0L, 3L, last + 1);
+    void restored_keys_are_remembered_past_any_number_of_gaps_up_to_a_limit_of_lines() throws IOException {
+        RestoredEntries restored = new RestoredEntries();
+        long last = 2_200_000;
+        for (long line = 4; line <= last; line += 2) {
+            restored.add(entryAt(line), "");
+        }
+        assertThat(List.of(2L, 4L, 5L, last - 1, last, last + 1))
+                .filteredOn(line -> restored.contains(entryAt(line)))
+                .containsExactly(4L, last);
+        assertThatThrownBy(() -> restored.add(entryAt(1L << 32), "")).hasMessageContaining("--prefix");
+    }
+
+    private static Item.Entry entryAt(long line) {
+        return new Item.Entry(line, key(0), BACKUP.get(0).puts());
     }
 }

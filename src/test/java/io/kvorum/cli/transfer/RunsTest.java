@@ -191,7 +191,8 @@ class RunsTest {
     @Test
     void a_key_is_named_if_one_of_its_siblings_is_refused_while_they_replace_others() throws IOException {
         cluster.keepsSiblings = true;
-        cluster.codes.addAll(List.of("", "", "", "quota_exceeded"));
+        cluster.keys.put("cart", new ArrayList<>(List.of("\"value\":\"old\"")));
+        cluster.codes.addAll(List.of("", "", "", "", "quota_exceeded"));
         ImportRun run = new ImportRun(cluster, report, clock, Mode.OVERWRITE);
 
         run.run(items("{\"key\":\"cart\",\"siblings\":[{\"value\":\"a\"},{\"value\":\"b\"}]}\n"));

@@ -1,0 +1,73 @@
+package io.kvorum.cli.transfer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Sends reads and writes until each has a lasting outcome. */
+final class Batches {
+    private final Cluster cluster;
+    private final Patience patience;
+
+    Batches(Cluster cluster, Patience patience) {
+        this.cluster = cluster;
+        this.patience = patience;
+    }
+
+    static List<String> puts(List<Item.Entry> entries) {
+        return entries.stream().flatMap(entry -> entry.puts().stream()).toList();
+    }
+
+    static List<String> gets(List<Item.Entry> entries) {
+        return gets(entries, "");
+    }
+
+    private static List<String> gets(List<Item.Entry> entries, String more) {
+        return entries.stream()
+                .map(entry -> "{\"op\":\"get\",\"key\":" + RawJson.string(entry.key()) + more + "}")
+                .toList();
+    }
+
+    /** A cluster that keeps siblings refuses these with NEEDS_LWW. */
+    static List<String> linearizableGets(List<Item.Entry> entries) {
+        return gets(entries, ",\"r\":\"linearizable\"");
+    }
+
+    List<ItemOutcome> send(List<String> requests) {
+        return requests.isEmpty() ? List.of() : outcomes(requests, cluster.batch(requests));
+    }
+
+    /** Waits for the outcomes, and repeats what failed for the moment. */
+    List<ItemOutcome> outcomes(List<String> requests, Supplier<List<String>> first) {
+        ItemOutcome[] all = new ItemOutcome[requests.size()];
+        List<Integer> left = new ArrayList<>();
+        for (int i = 0; i < all.length; i++) {
+            left.add(i);
+        }
+        Supplier<List<String>> outcomes = first;
+        while (true) {
+            List<String> asked = left.stream().map(requests::get).toList();
+            List<String> answers = patience.ask(() -> cluster.batch(asked), outcomes);
+            List<Integer> failed = new ArrayList<>();
+            for (int i = 0; i < answers.size(); i++) {
+                ItemOutcome outcome = ItemOutcome.read(answers.get(i));
+                all[left.get(i)] = outcome;
+                if (outcome.passing()) {
+                    failed.add(left.get(i));
+                }
+            }
+            if (failed.size() < left.size()) {
+                patience.moved();
+            }
+            if (failed.isEmpty()) {
+                return List.of(all);
+            }
+            ItemOutcome last = all[failed.get(0)];
+            if (!patience.rested(last.detail())) {
+                throw new StoppedException(last.code(), last.detail());
+            }
+            left = failed;
+            outcomes = cluster.batch(left.stream().map(requests::get).toList());
+        }
+    }
+}
