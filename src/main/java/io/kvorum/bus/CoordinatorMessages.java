@@ -5,6 +5,7 @@ import io.kvorum.bus.BusMessage.AboutKeys;
 import io.kvorum.bus.BusMessage.AboutNode;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.Topology;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
@@ -213,6 +214,7 @@ public final class CoordinatorMessages {
      * @param layout the layout in force and, during a move, the next one
      * @param move null if no node is joining, and no change is requested or in progress
      * @param receivesFrom the nodes without which this node cannot finish receiving its key ranges, sorted
+     * @param warnings what the operator should know about the change that this view answers
      */
     public record ClusterView(
             String cluster,
@@ -221,7 +223,8 @@ public final class CoordinatorMessages {
             List<MemberView> joining,
             Layout layout,
             MoveStatus move,
-            List<String> receivesFrom) {
+            List<String> receivesFrom,
+            List<String> warnings) {
         /** The view of a node that is not receiving key ranges. */
         public ClusterView(
                 String cluster,
@@ -230,7 +233,11 @@ public final class CoordinatorMessages {
                 List<MemberView> joining,
                 Layout layout,
                 MoveStatus move) {
-            this(cluster, topology, members, joining, layout, move, List.of());
+            this(cluster, topology, members, joining, layout, move, List.of(), List.of());
+        }
+
+        public ClusterView withWarnings(List<String> others) {
+            return new ClusterView(cluster, topology, members, joining, layout, move, receivesFrom, others);
         }
 
         public Ring ring() {
@@ -276,4 +283,11 @@ public final class CoordinatorMessages {
      * topology from the sender's address if necessary. Every internal request states these fields.
      */
     public record CatchUp(long epoch, String digest, String senderAddress) implements AboutNode<Void> {}
+
+    /**
+     * Fails unless the other node belongs to this node's cluster.
+     *
+     * @param isCalledById whether that node meant to reach a node with this node's id, and not just an address
+     */
+    public record CheckCluster(PeerIdentity peer, boolean isCalledById) implements AboutNode<Void> {}
 }

@@ -122,13 +122,18 @@ public record BootstrapDecision(
      * @param patient whether to allow more time for nodes that were started together with this one
      */
     public Step next(Collection<ProbeResult> seen, boolean patient) {
-        for (ProbeResult one : seen) {
+        SeedClusters clusters = new SeedClusters(this, seen);
+        if (clusters.disagreement() != null) {
+            return new Wait(clusters.disagreement(), false);
+        }
+        for (ProbeResult one : clusters.own()) {
             if (self.id().equals(one.node()) && one.state() != State.FOREIGN && isTwin(one)) {
                 return new Twin(one.address());
             }
         }
-        List<ProbeResult> others =
-                seen.stream().filter(one -> !self.id().equals(one.node())).toList();
+        List<ProbeResult> others = clusters.own().stream()
+                .filter(one -> !self.id().equals(one.node()))
+                .toList();
         Topology list = lists(others).reduce(Topology::merge).orElse(null);
         boolean belongs = stored != null
                 && (join == null
@@ -137,6 +142,9 @@ public record BootstrapDecision(
         if (belongs) {
             Topology known = withFoundersElsewhere(others);
             return new Start(known, known);
+        }
+        if (clusters.refusal() != null) {
+            return new Refuse(clusters.refusal());
         }
         if (list != null) {
             return enter(list, others);
@@ -178,6 +186,30 @@ public record BootstrapDecision(
         return seen.stream().filter(one -> one.state() == State.MEMBER).map(ProbeResult::topology);
     }
 
+    /** The conflict policies of the cluster that this node enters or founds. */
+    public StatedConflicts conflicts(Collection<ProbeResult> seen) {
+        Topology list = listOfSeeds(seen);
+        StatedConflicts stated = StatedConflicts.of(list);
+        for (ProbeResult one : new SeedClusters(this, seen).own()) {
+            if (one.conflicts() != null && (list.equals(Topology.NONE) || isMember(one))) {
+                stated = stated.with(one.node(), one.conflicts());
+            }
+        }
+        return stated;
+    }
+
+    /** Whether the step takes this node into an existing cluster of which it has not been a running member. */
+    public boolean isNewcomer(Step step, Collection<ProbeResult> seen) {
+        Topology list = listOfSeeds(seen);
+        boolean wasOutside =
+                stored == null || !stored.isNode(self.id()) || (join != null && stored.hasAlwaysHadOnly(self.id()));
+        return step instanceof Ask || (wasOutside && belongsTo(list) && !list.hasDescribedItself(self.id()));
+    }
+
+    private Topology listOfSeeds(Collection<ProbeResult> seen) {
+        return lists(new SeedClusters(this, seen).own()).reduce(Topology::merge).orElse(Topology.NONE);
+    }
+
     private boolean belongsTo(Topology list) {
         return list.isNode(self.id());
     }
@@ -205,7 +237,8 @@ public record BootstrapDecision(
         }
         return others.stream()
                 .filter(BootstrapDecision::isMember)
-                .findFirst()
+                // Former members all ask the same member, which admits them one at a time.
+                .min(Comparator.comparing(member -> list.knows(self.id()) ? member.node() : ""))
                 .<Step>map(member -> new Ask(member.address()))
                 .orElseGet(() -> new Wait(details(others), false));
     }

@@ -56,6 +56,15 @@ public record Incarnation(long generation, long starts, String mark) {
         return new Incarnation(Math.max(generation, known.generation) + 1, 1, freshMark(entropy));
     }
 
+    /** Whether both texts are incarnations of one process. Either may be null or malformed. */
+    static boolean isSameStart(String one, String other) {
+        return one != null && other != null && markOf(one).equals(markOf(other));
+    }
+
+    private static String markOf(String text) {
+        return text.substring(text.lastIndexOf('-') + 1);
+    }
+
     /** Whether this incarnation is later than the given one. */
     public boolean follows(Incarnation known) {
         return generation > known.generation || (generation == known.generation && starts > known.starts);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A node's restart history, by which lost data is detected: its current incarnation, its earlier ones, and the latest
@@ -27,6 +28,7 @@ public final class Incarnations {
     private static final int PAST = 64;
 
     private static final String QUARANTINED = "quarantined";
+    private static final String HANDED_OVER = "handedOver";
     private static final String UNCHECKED_LEVEL = "uncheckedLevel";
 
     private final Incarnation own;
@@ -37,6 +39,7 @@ public final class Incarnations {
     private final SortedMap<String, String> known;
 
     private final boolean quarantined;
+    private final boolean handedOver;
     private final int uncheckedLevel;
 
     private Incarnations(
@@ -44,7 +47,9 @@ public final class Incarnations {
             List<Incarnation> past,
             SortedMap<String, String> known,
             boolean quarantined,
+            boolean handedOver,
             int uncheckedLevel) {
+        this.handedOver = quarantined && handedOver;
         this.quarantined = quarantined;
         this.uncheckedLevel = uncheckedLevel;
         this.own = own;
@@ -55,7 +60,7 @@ public final class Incarnations {
 
     /** The history of a node that knows no other node. */
     public static Incarnations of(Incarnation own) {
-        return new Incarnations(own, List.of(), new TreeMap<>(), false, 0);
+        return new Incarnations(own, List.of(), new TreeMap<>(), false, false, 0);
     }
 
     public Incarnation own() {
@@ -77,6 +82,12 @@ public final class Incarnations {
         return Optional.ofNullable(known.get(node)).map(Incarnation::parse);
     }
 
+    /** Whether the text names this start or an earlier one on these files. */
+    boolean isOwn(String incarnationOrNull) {
+        return Stream.concat(Stream.of(own), past.stream())
+                .anyMatch(start -> Incarnation.isSameStart(start.toString(), incarnationOrNull));
+    }
+
     /** Whether this data directory has ever known another node. */
     public boolean knowAnybody() {
         return !known.isEmpty();
@@ -92,7 +103,7 @@ public final class Incarnations {
         List<Incarnation> before = new ArrayList<>(past.size() + 1);
         before.add(own);
         before.addAll(past.subList(0, Math.min(past.size(), PAST - 1)));
-        return new Incarnations(own.startedAgain(entropy), before, known, quarantined, uncheckedLevel);
+        return new Incarnations(own.startedAgain(entropy), before, known, quarantined, handedOver, uncheckedLevel);
     }
 
     /**
@@ -100,7 +111,8 @@ public final class Incarnations {
      * data.
      */
     public Incarnations renewed(Incarnation remembered, Entropy entropy) {
-        return new Incarnations(own.renewedAfter(remembered, entropy), List.of(), known, quarantined, uncheckedLevel);
+        return new Incarnations(
+                own.renewedAfter(remembered, entropy), List.of(), known, quarantined, false, uncheckedLevel);
     }
 
     /**
@@ -108,7 +120,7 @@ public final class Incarnations {
      * {@linkplain #isBehind behind}.
      */
     public Incarnations advanced() {
-        return new Incarnations(own.advanced(), past, known, quarantined, uncheckedLevel);
+        return new Incarnations(own.advanced(), past, known, quarantined, handedOver, uncheckedLevel);
     }
 
     /**
@@ -118,8 +130,20 @@ public final class Incarnations {
         return quarantined;
     }
 
+    /**
+     * Whether the files that await their check were the only copies of their keys, and other members took these keys
+     * over when the node left. Those members are then the witnesses.
+     */
+    public boolean hasHandedOver() {
+        return handedOver;
+    }
+
+    Incarnations withHandover(boolean on) {
+        return new Incarnations(own, past, known, quarantined, on, uncheckedLevel);
+    }
+
     public Incarnations withQuarantine(boolean on) {
-        return new Incarnations(own, past, known, on, uncheckedLevel);
+        return new Incarnations(own, past, known, on, handedOver, uncheckedLevel);
     }
 
     /**
@@ -131,7 +155,7 @@ public final class Incarnations {
     }
 
     public Incarnations withUncheckedLevel(int level) {
-        return new Incarnations(own, past, known, quarantined, level);
+        return new Incarnations(own, past, known, quarantined, handedOver, level);
     }
 
     /**
@@ -164,7 +188,7 @@ public final class Incarnations {
         }
         SortedMap<String, String> more = new TreeMap<>(known);
         more.put(node, incarnation.toString());
-        return new Incarnations(own, past, more, quarantined, uncheckedLevel);
+        return new Incarnations(own, past, more, quarantined, handedOver, uncheckedLevel);
     }
 
     /**
@@ -182,6 +206,9 @@ public final class Incarnations {
         return JsonBytes.sealed(json -> {
             if (quarantined) {
                 json.writeBooleanField(QUARANTINED, true);
+            }
+            if (handedOver) {
+                json.writeBooleanField(HANDED_OVER, true);
             }
             if (uncheckedLevel != 0) {
                 json.writeNumberField(UNCHECKED_LEVEL, uncheckedLevel);
@@ -212,6 +239,11 @@ public final class Incarnations {
                 StrictJson.expect(json.nextToken(), JsonToken.VALUE_TRUE);
                 json.nextToken();
             }
+            boolean handedOver = HANDED_OVER.equals(json.currentName());
+            if (handedOver) {
+                StrictJson.expect(json.nextToken(), JsonToken.VALUE_TRUE);
+                json.nextToken();
+            }
             int uncheckedLevel = 0;
             if (UNCHECKED_LEVEL.equals(json.currentName())) {
                 StrictJson.expect(json.nextToken(), JsonToken.VALUE_NUMBER_INT);
@@ -239,7 +271,7 @@ public final class Incarnations {
                 known.put(node, Incarnation.parse(json.getText()).toString());
             }
             StrictJson.end(json);
-            return new Incarnations(own, past, known, quarantined, uncheckedLevel);
+            return new Incarnations(own, past, known, quarantined, handedOver, uncheckedLevel);
         });
     }
 
@@ -250,12 +282,13 @@ public final class Incarnations {
                 && past.equals(other.past)
                 && known.equals(other.known)
                 && quarantined == other.quarantined
+                && handedOver == other.handedOver
                 && uncheckedLevel == other.uncheckedLevel;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(own, past, known, quarantined, uncheckedLevel);
+        return Objects.hash(own, past, known, quarantined, handedOver, uncheckedLevel);
     }
 
     @Override

@@ -28,6 +28,9 @@ public record MemberEntry(
     public static final String LEVEL = "level";
     /** Whether the node uses TLS with its peers: {@code yes} or {@code no}. */
     public static final String TLS = "tls";
+    /** The node's conflict policy: {@code lww} or {@code siblings}. */
+    public static final String CONFLICTS = "conflicts";
+
     /** The zone that the node declares; absent if none is configured. */
     public static final String ZONE = "zone";
 

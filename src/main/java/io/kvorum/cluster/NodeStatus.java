@@ -29,6 +29,7 @@ import java.util.List;
  * @param oldFiles whether the node is checking old files, and what it has set aside
  * @param heldBackBytes the size of the tombstones that the node cannot purge because members are down
  * @param tasks the long tasks that the node runs, and those that commands report to it
+ * @param settings the settings that must fit those of the other nodes
  */
 public record NodeStatus(
         String state,
@@ -52,7 +53,8 @@ public record NodeStatus(
         Long staleFiles,
         OldFilesStatus oldFiles,
         Long heldBackBytes,
-        List<TaskStatus> tasks) {
+        List<TaskStatus> tasks,
+        SettingsStatus settings) {
     /** The node holds all its key ranges. */
     public static final String UP = "up";
     /** The node has yet to receive some key ranges. */

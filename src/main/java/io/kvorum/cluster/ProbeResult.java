@@ -1,5 +1,6 @@
 package io.kvorum.cluster;
 
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
 
 /**
@@ -10,6 +11,7 @@ import io.kvorum.version.Level;
  * @param topology that node's member list; null except for {@link State#MEMBER}
  * @param speaks the highest level that a {@link State#NEW} node speaks; otherwise the first level
  * @param n the replication factor that a {@link State#MEMBER} offers for new nodes to adopt; otherwise 0
+ * @param conflicts the node's conflict policy; null if it stated none
  * @param detail the result in words, to tell an operator what the starting node is waiting for
  */
 public record ProbeResult(
@@ -20,6 +22,7 @@ public record ProbeResult(
         Topology topology,
         int speaks,
         int n,
+        ConflictPolicy conflicts,
         String detail) {
     /** A result from a node that reported no N. */
     public ProbeResult(
@@ -30,7 +33,7 @@ public record ProbeResult(
             Topology topology,
             int speaks,
             String detail) {
-        this(address, state, node, incarnation, topology, speaks, 0, detail);
+        this(address, state, node, incarnation, topology, speaks, 0, null, detail);
     }
 
     /** A result from a node whose level does not matter. */
@@ -57,6 +60,11 @@ public record ProbeResult(
         NEW,
         /** A node with a member list. */
         MEMBER
+    }
+
+    /** Whether the probe reached the process with this incarnation. Addresses have too many spellings to tell. */
+    public boolean hasReached(String otherIncarnation) {
+        return Incarnation.isSameStart(incarnation, otherIncarnation);
     }
 
     public static ProbeResult nobody(String address, String detail) {

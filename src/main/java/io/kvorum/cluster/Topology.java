@@ -51,6 +51,7 @@ public final class Topology {
     private final List<String> memberIds;
     private final List<String> nodeIds;
     private final String digest;
+    private final Optional<String> clusterId;
 
     private Topology(long epoch, TopologyContent content) {
         this.epoch = epoch;
@@ -60,6 +61,7 @@ public final class Topology {
         this.joining = present(content.applicants());
         this.memberIds = idsOf(members);
         this.nodeIds = idsOf(nodes());
+        this.clusterId = ClusterId.lowestOf(nodeIds.stream().map(content::entryOf));
         long version = content.layout().version();
         this.digest = TopologyCodec.digest(content) + (version == 0 ? "" : "-" + version);
     }
@@ -226,6 +228,20 @@ public final class Topology {
     /** Whether this node is the only member, and no node is joining. */
     public boolean hasOnly(String id) {
         return joining.isEmpty() && members.size() == 1 && isMember(id);
+    }
+
+    /** Whether this is the list of a node that has always run alone, and so has nothing to impose on another list. */
+    public boolean hasAlwaysHadOnly(String id) {
+        return hasOnly(id) && entries.size() == 1 && content.applicants().isEmpty() && layout().version() == 0;
+    }
+
+    /** Whether the node has reported its attributes since it last joined. No node does at the first level. */
+    boolean hasDescribedItself(String id) {
+        return attributesOf(id).containsKey(MemberEntry.LEVEL);
+    }
+
+    Optional<String> clusterId() {
+        return clusterId;
     }
 
     /** Whether the id is among {@link #nodes}. */

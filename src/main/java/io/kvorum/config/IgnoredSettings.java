@@ -51,7 +51,7 @@ public final class IgnoredSettings {
                     "wal.fsync is not \"interval\"",
                     WalConfig.FSYNC_INTERVAL),
             new Rule(
-                    config -> config.conflicts() != ConflictPolicy.SIBLINGS,
+                    config -> config.conflicts() != ConflictPolicy.SIBLINGS && !mayAdoptConflicts(config),
                     "conflicts is \"lww\", which keeps one value per key",
                     LimitsConfig.SIBLINGS),
             new Rule(
@@ -106,6 +106,11 @@ public final class IgnoredSettings {
     /** A sentence for the settings that only {@code kvorum server} applies. They add to {@link KvorumConfig#warnings}. */
     public static List<String> whenEmbedded(KvorumConfig config) {
         return find(EMBEDDED_RULES, config);
+    }
+
+    private static boolean mayAdoptConflicts(KvorumConfig config) {
+        return !config.isConflictsGiven()
+                && (config.cluster().join() != null || !config.cluster().peers().isEmpty());
     }
 
     private static boolean logsRequests(LogConfig log) {

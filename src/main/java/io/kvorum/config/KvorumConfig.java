@@ -29,6 +29,8 @@ import java.util.Objects;
  * @param jwt which tokens of an identity provider are accounts
  * @param storage where the records are kept
  * @param tasks how fast long tasks may run
+ * @param isConflictsGiven false if nobody has set conflicts, so that the node takes the value of its data directory or
+ *     its cluster. It is no setting, and does not count for equality
  */
 public record KvorumConfig(
         NodeConfig node,
@@ -47,13 +49,15 @@ public record KvorumConfig(
         AccessConfig access,
         JwtConfig jwt,
         StorageConfig storage,
-        TasksConfig tasks) {
+        TasksConfig tasks,
+        boolean isConflictsGiven) {
     static final ConfigField<ConflictPolicy> CONFLICTS = ConfigField.of(
             "conflicts",
             new ChoiceType<>(ConflictPolicy.class),
             ConflictPolicy.LWW,
             "How concurrent writes are resolved: \"lww\" keeps the last write, \"siblings\" keeps all values until"
-                    + " overwritten. Must be the same on all members.");
+                    + " overwritten. Must be the same on all members; if unset, a node keeps its last value, and a new"
+                    + " node adopts the cluster's.");
 
     static final ConfigField<RepairMode> REPAIR = ConfigField.of(
             "repair",
@@ -93,6 +97,46 @@ public record KvorumConfig(
             throw new ConfigException(errors);
         }
         cluster = cluster.withPeers(ClusterConfig.others(settings));
+    }
+
+    /** With a conflict policy that is meant as it stands. */
+    public KvorumConfig(
+            NodeConfig node,
+            HttpConfig http,
+            ClusterConfig cluster,
+            QuorumConfig quorum,
+            ConflictPolicy conflicts,
+            RepairMode repair,
+            WalConfig wal,
+            SnapshotConfig snapshot,
+            TombstonesConfig tombstones,
+            ClockConfig clock,
+            LimitsConfig limits,
+            LogConfig log,
+            TlsConfig tls,
+            AccessConfig access,
+            JwtConfig jwt,
+            StorageConfig storage,
+            TasksConfig tasks) {
+        this(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt,
+                storage,
+                tasks,
+                true);
     }
 
     /** Without a rate limit for long tasks. */
@@ -217,6 +261,11 @@ public record KvorumConfig(
         return ConfigLoader.override(this, overrides);
     }
 
+    /** This configuration with another conflict policy, which does not count as {@link #isConflictsGiven given}. */
+    public KvorumConfig withDefaultConflicts(ConflictPolicy policy) {
+        return from(settings().replaceWithDefault(CONFLICTS, policy));
+    }
+
     /** Whether a file of accounts or an identity provider is named. */
     public boolean namesAccounts() {
         return access.accountsFile() != null || jwt.keysFile() != null;
@@ -267,7 +316,7 @@ public record KvorumConfig(
 
     /** A copy of all values, for rules and layers. */
     Settings settings() {
-        return settings(
+        Settings settings = settings(
                 node,
                 http,
                 cluster,
@@ -285,6 +334,7 @@ public record KvorumConfig(
                 jwt,
                 storage,
                 tasks);
+        return isConflictsGiven ? settings : settings.replaceWithDefault(CONFLICTS, conflicts);
     }
 
     private static Settings settings(
@@ -346,6 +396,38 @@ public record KvorumConfig(
                 AccessConfig.from(settings),
                 JwtConfig.from(settings),
                 StorageConfig.from(settings),
-                TasksConfig.from(settings));
+                TasksConfig.from(settings),
+                !settings.isDefault(CONFLICTS));
+    }
+
+    private List<Object> values() {
+        return List.of(
+                node,
+                http,
+                cluster,
+                quorum,
+                conflicts,
+                repair,
+                wal,
+                snapshot,
+                tombstones,
+                clock,
+                limits,
+                log,
+                tls,
+                access,
+                jwt,
+                storage,
+                tasks);
+    }
+
+    @Override
+    public boolean equals(Object o) {
+        return o instanceof KvorumConfig other && values().equals(other.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
     }
 }

@@ -48,6 +48,11 @@ final class Settings {
         settings.putIfAbsent(field.path(), new Setting(value, DEFAULT, true));
     }
 
+    /** Sets a value as if nobody had set one. */
+    <T> Settings replaceWithDefault(ConfigField<T> field, T value) {
+        return put(field, value, DEFAULT);
+    }
+
     /** Notes that somebody tried to set a value that is of no use. */
     void putBad(ConfigField<?> field, Source source) {
         settings.put(field.path(), new Setting(null, source, false));

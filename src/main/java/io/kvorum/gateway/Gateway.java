@@ -25,12 +25,12 @@ import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.storage.quota.QuotaUsage;
 import io.kvorum.storage.quota.Quotas;
-import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
 import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The entry point for client operations on keys: authorizes each one and passes it to the coordinator. Each method
@@ -39,7 +39,7 @@ import java.util.function.Function;
 public final class Gateway {
     private final NodeBus bus;
     private final RequestRules rules;
-    private final ConflictPolicy conflicts;
+    private final Supplier<KvorumConfig> currentConfig;
     private final Clock clock;
     private final Scheduler scheduler;
     private final Admission admission;
@@ -50,10 +50,13 @@ public final class Gateway {
      */
     private final long explainMillis;
 
-    public Gateway(NodeBus bus, KvorumConfig config, Clock clock, Scheduler scheduler, Admission admission) {
+    /** @param currentConfig the configuration, whose {@code conflicts} a new node may still adopt from its cluster */
+    public Gateway(
+            NodeBus bus, Supplier<KvorumConfig> currentConfig, Clock clock, Scheduler scheduler, Admission admission) {
+        KvorumConfig config = currentConfig.get();
         this.bus = bus;
         this.rules = ConfiguredRules.of(config);
-        this.conflicts = config.conflicts();
+        this.currentConfig = currentConfig;
         this.clock = clock;
         this.scheduler = scheduler;
         this.admission = admission;
@@ -91,7 +94,7 @@ public final class Gateway {
             Abandonment abandonment,
             Waits waits) {
         authorize(caller, operation, key);
-        caller.requireSight(key, options, conflicts);
+        caller.requireSight(key, options, currentConfig.get().conflicts());
         WriteRequest request = WriteRequest.of(operation, key, value, withIdOf(caller, options), deadlineNanos);
         abandonment.check();
         return bus.ask(new Write(request.ofCaller(abandonment.orAfter(deadlineNanos, clock), waits)), waitMillis);

@@ -61,7 +61,7 @@ public final class KvBusRoutes {
         NodeBus bus = new NodeBus(new VertxBus(vertx), config.node().id());
         Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
         Admission unlimited = new Admission(Integer.MAX_VALUE, () -> Long.MAX_VALUE);
-        this.gateway = new Gateway(bus, config, clock, scheduler, unlimited);
+        this.gateway = new Gateway(bus, () -> config, clock, scheduler, unlimited);
         this.rules = ConfiguredRules.of(config);
         this.requests = new KeyRequests(gateway, rules, clock);
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, limit);

@@ -84,7 +84,7 @@ public final class HttpApi {
     public HttpApi(
             Vertx vertx,
             NodeBus bus,
-            KvorumConfig config,
+            Supplier<KvorumConfig> currentConfig,
             Clock clock,
             PrometheusMeterRegistry meters,
             HealthSource health,
@@ -98,7 +98,7 @@ public final class HttpApi {
             ServerLoad load,
             AccessControl access,
             String version) {
-        this.config = config;
+        this.config = currentConfig.get();
         RequestRules rules = ConfiguredRules.of(config);
         Scheduler scheduler = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
         this.connections = new Connections(
@@ -108,11 +108,11 @@ public final class HttpApi {
         this.exchanges =
                 new Exchanges(config, clock, scheduler, health, meters, connections.reserved(), admission, guard);
         this.unreadable = exchanges.path("(unreadable)", Audience.PROBES);
-        Gateway gateway = new Gateway(bus, config, clock, scheduler, admission);
+        Gateway gateway = new Gateway(bus, currentConfig, clock, scheduler, admission);
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, load.connectedFollowers());
         // An unsent event is in memory twice: as an object, and encoded.
         UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2 / load.servers(), clock);
-        PeerGate gate = new PeerGate(bus, config, topology, layout, incarnations, levels);
+        PeerGate gate = new PeerGate(bus, currentConfig, topology, layout, incarnations, levels);
         Consumer<String> pinged = caller -> serving.pinged(caller, health.status());
         this.router = new ApiRouter(
                 vertx,

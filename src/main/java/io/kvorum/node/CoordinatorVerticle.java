@@ -141,9 +141,10 @@ final class CoordinatorVerticle extends VerticleBase {
         starting.notices().forEach(LOG::warn);
         CoordinatorService.Listeners listeners =
                 new CoordinatorService.Listeners(meters, new TransferMeters(registry, view));
-        CoordinatorService begun = new CoordinatorService(config, starting, address, view, ports, listeners);
+        KvorumConfig inForce = stored.conflicts().config();
+        CoordinatorService begun = new CoordinatorService(inForce, starting, address, view, ports, listeners);
         service = begun;
-        fronts.forEach(front -> front.begin(begun));
+        fronts.forEach(front -> front.begin(inForce, begun));
         Membership membership = begun.members().membership();
         VoterMonitor voters = begun.paxos().voters();
         membership.addListener((after, before, now) -> {
@@ -173,6 +174,7 @@ final class CoordinatorVerticle extends VerticleBase {
                 .description("Records compared individually by anti-entropy")
                 .register(registry);
         new StatusService(
+                        inForce,
                         begun.views(),
                         begun.peers(),
                         view,

@@ -2,6 +2,7 @@ package io.kvorum.node;
 
 import io.kvorum.bus.Bus;
 import io.kvorum.bus.BusMessage;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.front.FrontService;
 import io.kvorum.node.front.HomeLoop;
@@ -42,8 +43,8 @@ final class FrontVerticle extends VerticleBase {
     }
 
     /** Starts this loop's coordinator. Must be called on the home loop, before the node accepts client requests. */
-    void begin(CoordinatorService ofHome) {
-        service = new FrontService(shared.config(), ofHome, view, loop.ports(), listener);
+    void begin(KvorumConfig inForce, CoordinatorService ofHome) {
+        service = new FrontService(inForce, ofHome, view, loop.ports(), listener);
     }
 
     private Future<?> request(BusMessage<?> message) {

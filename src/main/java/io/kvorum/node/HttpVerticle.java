@@ -30,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The verticle that runs the HTTP server of one event loop, unless HTTP is disabled. */
 final class HttpVerticle extends VerticleBase {
@@ -38,6 +39,7 @@ final class HttpVerticle extends VerticleBase {
     private final int loop;
     private final Future<SocketAddress> address;
     private final KvorumConfig config;
+    private final Supplier<KvorumConfig> currentConfig;
     private final NodeTimers timers;
     private final Clock clock;
     private final PrometheusMeterRegistry registry;
@@ -62,7 +64,7 @@ final class HttpVerticle extends VerticleBase {
     HttpVerticle(
             int loop,
             Future<SocketAddress> address,
-            KvorumConfig config,
+            Supplier<KvorumConfig> currentConfig,
             NodeTimers timers,
             Clock clock,
             PrometheusMeterRegistry registry,
@@ -74,7 +76,8 @@ final class HttpVerticle extends VerticleBase {
             NodeCertificates certificates) {
         this.loop = loop;
         this.address = address;
-        this.config = config;
+        this.config = currentConfig.get();
+        this.currentConfig = currentConfig;
         this.timers = timers;
         this.clock = clock;
         this.registry = registry;
@@ -95,7 +98,7 @@ final class HttpVerticle extends VerticleBase {
         api = new HttpApi(
                 vertx,
                 new NodeBus(new VertxBus(vertx), config.node().id(), loop),
-                config,
+                currentConfig,
                 clock,
                 registry,
                 state,

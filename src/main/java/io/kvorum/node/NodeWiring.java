@@ -23,6 +23,7 @@ import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.settings.ReloadedSettings;
 import io.kvorum.node.settings.RequestMemory;
+import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StateDirectory;
 import io.kvorum.node.state.StoredState;
@@ -86,6 +87,7 @@ final class NodeWiring {
 
     private final Vertx vertx;
     private final KvorumConfig config;
+    private final ConflictSetting conflicts;
     private final NodeTimers timers;
     private final boolean salvage;
     private final EventLoops loops;
@@ -136,6 +138,7 @@ final class NodeWiring {
         this.loops = new EventLoops(vertx, eventLoops);
         this.vertx = vertx;
         this.config = config;
+        this.conflicts = new ConflictSetting(config);
         this.timers = timers;
         this.salvage = salvage;
         this.configFile = configFile;
@@ -161,7 +164,7 @@ final class NodeWiring {
         Path directory =
                 NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
         NodeOptions.cappedLimits(config, MachineMemory.heapBytes()).forEach(LOG::warn);
-        StorageSettings storage = NodeOptions.storage(config, salvage);
+        StorageSettings storage = NodeOptions.storage(config, conflicts::policy, salvage);
         if (NodeOptions.hasSurplusHeap(config)) {
             trimTimer = MemoryTrimmer.start(vertx);
         }
@@ -249,7 +252,18 @@ final class NodeWiring {
         Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
         return inOrder(loops.ofHttp(), loop -> {
             http = new HttpVerticle(
-                    loop, address, config, timers, clock, registry, state, view, taken, load, access, certificates);
+                    loop,
+                    address,
+                    conflicts::config,
+                    timers,
+                    clock,
+                    registry,
+                    state,
+                    view,
+                    taken,
+                    load,
+                    access,
+                    certificates);
             return deploy(http, loop, servers::add);
         });
     }
@@ -294,7 +308,7 @@ final class NodeWiring {
 
     private CoordinatorVerticle newCoordinator(StorageService recovered) throws IOException {
         StateDirectory directory = new StateDirectory(disk, clock, salvage);
-        StoredState stored = StoredState.read(directory, entropy, config, address(), recovered);
+        StoredState stored = StoredState.read(directory, entropy, conflicts, address(), recovered);
         if (stored.topology() == null || stored.topology().layout().quorum() == null) {
             config.replicaWarnings().forEach(LOG::warn);
         }
@@ -337,7 +351,7 @@ final class NodeWiring {
         failed.tryFail(cause);
     }
 
-    private Void openDisk(Path directory) {
+    private Void openDisk(Path directory) throws IOException {
         for (Path unused : NodeDirectory.unusedBeside(directory)) {
             LOG.info(
                     "Node {} is starting with no data, but {} contains data for {}. Check whether node.id was changed",
@@ -348,6 +362,7 @@ final class NodeWiring {
         disk = FileDisk.open(directory);
         tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));
         LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
+        conflicts.read(new StateDirectory(disk, clock, salvage));
         diskMeters =
                 new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());
         view.watchSetAside(() -> diskMeters.setAside(directory.toAbsolutePath().normalize()));
@@ -360,7 +375,7 @@ final class NodeWiring {
 
     private long timeForIds() {
         Levels levels = view.levels();
-        boolean takesIds = config.conflicts() == ConflictPolicy.LWW
+        boolean takesIds = conflicts.policy() == ConflictPolicy.LWW
                 && levels != null
                 && levels.own().uses() >= Level.RETRYABLE_WRITES.number()
                 && !clusterClock.state().isTimeUnknown();

@@ -1,5 +1,6 @@
 package io.kvorum.peer;
 
+import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.SpokenLevels;
@@ -150,6 +151,7 @@ final class PeerHttp {
         Incarnations told = incarnations.get();
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(InternalHeaders.CLUSTER, settings.cluster());
+        ClusterId.of(current).ifPresent(id -> headers.put(ClusterId.HEADER, id));
         headers.put(
                 InternalHeaders.PLACEMENT,
                 current.layout().quorum() == null

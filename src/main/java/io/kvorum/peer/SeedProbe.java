@@ -4,6 +4,7 @@ import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.ProbeResult;
 import io.kvorum.cluster.ProbeResult.State;
 import io.kvorum.cluster.SpokenLevels;
+import io.kvorum.cluster.StatedConflicts;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -11,6 +12,7 @@ import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.ring.Placement;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.WholeNumber;
@@ -59,6 +61,11 @@ public final class SeedProbe {
         this.wire = wire;
         this.settings = settings;
         this.levels = levels;
+    }
+
+    /** A probe for a node that has a cluster, and so neither founds one nor asks to join. */
+    SeedProbe(Wire wire, PeerSettings settings, String levels) {
+        this(wire, settings, levels, null, 0);
     }
 
     /** Probes an address. Never fails: an error becomes part of the result. */
@@ -111,6 +118,7 @@ public final class SeedProbe {
                         topology,
                         Level.RELEASED.number(),
                         placement == null ? 0 : placement.n(),
+                        conflicts(reply),
                         "Node " + node + " is at " + address);
             } catch (MalformedRecordException e) {
                 String fault = e.checksumFailed()
@@ -129,6 +137,10 @@ public final class SeedProbe {
                     PeerHttp.problem(reply).getMessage());
         }
         return withoutCluster(address, node, incarnation, reply);
+    }
+
+    private static ConflictPolicy conflicts(Wire.Reply reply) {
+        return StatedConflicts.parse(reply.header(InternalHeaders.CONFLICTS));
     }
 
     private ProbeResult withoutCluster(String address, String node, String incarnation, Wire.Reply reply) {
@@ -151,6 +163,8 @@ public final class SeedProbe {
                         incarnation,
                         null,
                         speaks,
+                        0,
+                        conflicts(reply),
                         "Node " + node + " at " + address + " is reachable but not yet in a cluster")
                 : new ProbeResult(
                         address,

@@ -1,6 +1,9 @@
 package io.kvorum.protocol;
 
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.PeerIdentity;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Headers of the calls between nodes. */
 public final class InternalHeaders {
@@ -35,6 +38,9 @@ public final class InternalHeaders {
     /** In a new node's response to a caller that is not among its peers: how many nodes it founds a cluster with, itself included. */
     public static final String FOUNDERS = "X-Kvorum-Founders";
 
+    /** In the response to a probe: the node's {@code conflicts}, unless it is new and would adopt its cluster's. */
+    public static final String CONFLICTS = "X-Kvorum-Conflicts";
+
     /** The id of a call, by which the receiver avoids executing a duplicate of a call that must run only once. */
     public static final String CALL = "X-Kvorum-Call";
 
@@ -46,4 +52,15 @@ public final class InternalHeaders {
             CLUSTER, PLACEMENT, EPOCH, TOPOLOGY, NODE, RECEIVER, ADDRESS, DEADLINE, INCARNATION, KNOWS, LEVEL, CALL);
 
     private InternalHeaders() {}
+
+    /** What the headers of a call or a response say about the node at the address, which sent them. */
+    public static PeerIdentity identity(UnaryOperator<String> header, String address) {
+        return new PeerIdentity(
+                header.apply(NODE),
+                address,
+                header.apply(ClusterId.HEADER),
+                header.apply(TOPOLOGY),
+                header.apply(INCARNATION),
+                header.apply(KNOWS));
+    }
 }

@@ -24,6 +24,7 @@ final class PurgeStatusCodec {
     private static final String STATE = "state";
     private static final String AWAITED = "awaited";
     private static final String FOREVER = "keepsForever";
+    private static final String NEVER_HEARD = "neverHeard";
 
     private PurgeStatusCodec() {}
 
@@ -37,6 +38,9 @@ final class PurgeStatusCodec {
                 .put(AWAITED, String.join(",", new TreeSet<>(status.awaited())));
         if (status.keepsForever()) {
             json.put(FOREVER, 1);
+        }
+        if (!status.neverHeard().isEmpty()) {
+            json.put(NEVER_HEARD, String.join(",", new TreeSet<>(status.neverHeard())));
         }
         return CleanupReportsCodec.write(status.cleanups(), json).seal();
     }
@@ -54,7 +58,8 @@ final class PurgeStatusCodec {
                     json.number(RECEIVING) == 0 ? State.COMPLETE : State.REBUILDING,
                     Set.of(),
                     CleanupReports.NONE,
-                    false);
+                    false,
+                    Set.of());
         }
         String awaited = json.text(AWAITED);
         try {
@@ -63,7 +68,8 @@ final class PurgeStatusCodec {
                     State.valueOf(json.text(STATE).toUpperCase(Locale.ROOT)),
                     awaited.isEmpty() ? Set.of() : Set.of(awaited.split(",", -1)),
                     CleanupReportsCodec.read(json),
-                    json.has(FOREVER));
+                    json.has(FOREVER),
+                    json.has(NEVER_HEARD) ? Set.of(json.text(NEVER_HEARD).split(",", -1)) : Set.of());
         } catch (IllegalArgumentException e) {
             throw MalformedRecordException.content("the state is unknown, or a node is named twice");
         }

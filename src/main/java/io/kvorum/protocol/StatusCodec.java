@@ -6,6 +6,7 @@ import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.ServedRequests;
+import io.kvorum.cluster.SettingsStatus;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.VotingStatus;
@@ -17,7 +18,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * The wire format of a {@link NodeStatus}:
@@ -47,6 +50,9 @@ public final class StatusCodec {
             json.writeObjectField("staleFiles", status.staleFiles());
             writeOldFiles(json, status.oldFiles());
             TaskCodec.write(json, status.tasks());
+            if (status.settings() != null) {
+                writeSettings(json, status.settings());
+            }
             if (status.heldBackBytes() != null) {
                 json.writeNumberField("heldBackBytes", status.heldBackBytes());
             }
@@ -195,7 +201,27 @@ public final class StatusCodec {
                 number(json, "staleFiles"),
                 json.getValue("oldFiles") instanceof JsonObject oldFiles ? oldFiles(oldFiles) : null,
                 number(json, "heldBackBytes"),
-                json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null);
+                json.getValue("tasks") instanceof JsonArray tasks ? TaskCodec.read(tasks) : null,
+                json.getValue("settings") instanceof JsonObject settings ? settings(settings) : null);
+    }
+
+    private static void writeSettings(JsonGenerator json, SettingsStatus settings) throws IOException {
+        json.writeObjectFieldStart("settings");
+        for (Map.Entry<String, String> setting : settings.matching().entrySet()) {
+            json.writeStringField(setting.getKey(), setting.getValue());
+        }
+        json.writeNumberField("w", settings.w());
+        json.writeNumberField("r", settings.r());
+        json.writeEndObject();
+    }
+
+    private static SettingsStatus settings(JsonObject json) {
+        Map<String, String> matching = json.fieldNames().stream()
+                .filter(name -> text(json, name) != null)
+                .collect(Collectors.toMap(name -> name, json::getString));
+        Long w = number(json, "w");
+        Long r = number(json, "r");
+        return w == null || r == null ? null : new SettingsStatus(matching, w, r);
     }
 
     private static OldFilesStatus oldFiles(JsonObject json) {

@@ -65,8 +65,9 @@ public interface ReplicationListener {
      *
      * @param removed the number of tombstones that were purged
      * @param silent the members that did not respond, so that the remaining tombstones stay; empty if all responded
+     * @param down those of them that are unreachable. The others have declined
      */
-    void purgeEnded(long removed, Set<String> silent);
+    void purgeEnded(long removed, Set<String> silent, Set<String> down);
 
     /**
      * This node has started on old files, and is checking them for purged values.

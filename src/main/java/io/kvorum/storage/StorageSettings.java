@@ -4,6 +4,7 @@ import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The settings of a store.
@@ -11,7 +12,7 @@ import java.util.Objects;
  * @param nodeId the node that owns the data; another node's directory is refused
  * @param clusterName the cluster that owns the data; another cluster's directory is refused
  * @param build the running build; a directory with formats that this build does not know is refused
- * @param policy how concurrent writes are reconciled
+ * @param conflicts gives the {@link #policy}, which may change only while the store is empty
  * @param fsync when the log is forced to disk
  * @param fsyncIntervalMillis the timer of {@link FsyncPolicy#INTERVAL}, at least 1
  * @param segmentBytes the size at which the log starts a new segment
@@ -29,7 +30,7 @@ public record StorageSettings(
         String nodeId,
         String clusterName,
         Build build,
-        ConflictPolicy policy,
+        Supplier<ConflictPolicy> conflicts,
         FsyncPolicy fsync,
         long fsyncIntervalMillis,
         long segmentBytes,
@@ -46,7 +47,7 @@ public record StorageSettings(
         Objects.requireNonNull(nodeId, "nodeId");
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(build, "build");
-        Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(conflicts, "conflicts");
         Objects.requireNonNull(fsync, "fsync");
         Objects.requireNonNull(memory, "memory");
         if (fsyncIntervalMillis < 1 || segmentBytes < 1 || batchRecords < 1 || batchBytes < 1 || maxSiblings < 1) {
@@ -58,13 +59,18 @@ public record StorageSettings(
         }
     }
 
+    /** How concurrent writes are reconciled. */
+    public ConflictPolicy policy() {
+        return conflicts.get();
+    }
+
     /** Returns a copy of these settings with another engine. */
     public StorageSettings with(EngineType other) {
         return new StorageSettings(
                 nodeId,
                 clusterName,
                 build,
-                policy,
+                conflicts,
                 fsync,
                 fsyncIntervalMillis,
                 segmentBytes,

@@ -99,7 +99,7 @@ public class StorageBenchmark {
                 "node1",
                 "kvorum",
                 Build.running("0.1.0"),
-                ConflictPolicy.LWW,
+                () -> ConflictPolicy.LWW,
                 FsyncPolicy.ALWAYS,
                 100,
                 64 << 20,

@@ -74,7 +74,8 @@ class ConfigDocumentsTest {
                 components.add(component.getName());
             }
         }
-        // It tells where quorum.n came from.
+        // These tell where a value came from.
+        components.remove("isConflictsGiven");
         components.remove("quorum.isNGiven");
         assertThat(written).isEqualTo(components);
         assertThat(ConfigFields.all().stream().map(ConfigField::path).toList())

@@ -56,7 +56,7 @@ class WatchGatewayTest {
     private final FollowerLimit limit = new FollowerLimit(10);
     private final NodeBus bus = new NodeBus(new Coordinator(), "node1");
     private final Gateway gateway =
-            new Gateway(bus, KvorumConfig.defaults(), clock, scheduler, new Admission(1, () -> 0));
+            new Gateway(bus, KvorumConfig::defaults, clock, scheduler, new Admission(1, () -> 0));
     private final WatchGateway watches = new WatchGateway(bus, gateway, clock, scheduler, limit);
     private final BusFollowers overBus = new BusFollowers(watches, scheduler);
     private Versioned stored = Versioned.empty();

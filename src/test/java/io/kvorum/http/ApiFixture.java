@@ -158,7 +158,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return new HttpApi(
                 vertx,
                 new NodeBus(new VertxBus(vertx), NODE),
-                config,
+                () -> config,
                 new SystemClock(),
                 meters,
                 health,

@@ -47,7 +47,7 @@ public final class InternalCalls {
     /** @param status of the node; one that stops answers no more */
     public InternalCalls(
             NodeBus bus,
-            KvorumConfig config,
+            Supplier<KvorumConfig> currentConfig,
             Clock clock,
             ReadGate readGate,
             Supplier<Topology> topology,
@@ -57,8 +57,9 @@ public final class InternalCalls {
             Supplier<HealthSource.Status> status) {
         this.clock = clock;
         this.status = status;
+        KvorumConfig config = currentConfig.get();
         RequestRules rules = ConfiguredRules.of(config);
-        PeerGate gate = new PeerGate(bus, config, topology, layout, incarnations, levels);
+        PeerGate gate = new PeerGate(bus, currentConfig, topology, layout, incarnations, levels);
         InternalRoutes internal =
                 new InternalRoutes(bus, rules, config, gate, readGate, new TakenCalls(), topology, clock, caller -> {});
         ClusterRoutes cluster =

@@ -119,4 +119,27 @@ class ClusterStatusNodesTest extends NodesTest {
                 .listen(0, "127.0.0.1"));
         return "127.0.0.1:" + server.actualPort();
     }
+
+    @Test
+    void status_names_the_settings_that_differ_after_a_member_has_restarted_with_others() {
+        nodes.with("quorum.n=2").start(2);
+        assertThat(warnings()).isEmpty();
+
+        nodes.stop("node2");
+        nodes.with("quorum.n=2", "quorum.w=1", "quorum.r=1", "conflicts=siblings", "limits.valueBytes=2000")
+                .start("node2");
+
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(String.join("\n", warnings()))
+                .hasLineCount(3)
+                .contains(
+                        "conflicts differs between nodes (node1: lww; node2: siblings)",
+                        "limits.valueBytes differs between nodes (node1: 1048576; node2: 2000)",
+                        "(node1: W=2 R=2; node2: W=1 R=1), so with N=2 a read can miss"));
+    }
+
+    private List<String> warnings() {
+        return Http.get(nodes.url("node1", "/cluster/status")).json().getJsonArray("warnings").stream()
+                .map(String::valueOf)
+                .toList();
+    }
 }

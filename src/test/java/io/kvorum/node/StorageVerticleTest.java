@@ -68,7 +68,7 @@ class StorageVerticleTest {
         bus = new NodeBus(new VertxBus(vertx), "node1");
         KvorumConfig config = Configs.of("limits.diskReserveBytes=0", "limits.batchRecords=1");
         await(vertx.deployVerticle(new StorageVerticle(
-                NodeOptions.storage(config, false),
+                NodeOptions.storage(config, config::conflicts, false),
                 NodeOptions.retention(config),
                 (loop, owner) -> disk,
                 Tables.NONE,
@@ -213,7 +213,7 @@ class StorageVerticleTest {
     void a_node_that_keeps_tombstones_for_ever_removes_none_for_others() {
         KvorumConfig config = Configs.of("node.id=node2", "tombstones.keepSeconds=0", "limits.diskReserveBytes=0");
         await(vertx.deployVerticle(new StorageVerticle(
-                NodeOptions.storage(config, false),
+                NodeOptions.storage(config, config::conflicts, false),
                 NodeOptions.retention(config),
                 (loop, owner) -> new FaultyDisk(),
                 Tables.NONE,

@@ -10,6 +10,7 @@ import io.kvorum.cluster.QuotaStatus;
 import io.kvorum.cluster.ServedRequests;
 import io.kvorum.cluster.ServedRequests.Bucket;
 import io.kvorum.cluster.ServedRequests.Counts;
+import io.kvorum.cluster.SettingsStatus;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.TaskStatus;
@@ -18,6 +19,7 @@ import io.kvorum.testing.NodeStatuses;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,8 +58,8 @@ class StatusCodecTest {
                 4_096L,
                 List.of(
                         new TaskStatus("rebuild", 0.25, 1_000, 60L, 2, true, null),
-                        new TaskStatus(
-                                "backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))));
+                        new TaskStatus("backup", null, 0, null, 400, false, new TaskStatus.Command("7", "10.0.0.7:1"))),
+                new SettingsStatus(Map.of("conflicts", "lww", "limits.valueBytes", "1024"), 2, 1));
         NodeStatus unknown = NodeStatuses.basic("starting", "0.1.0", null, 4, null, null, null, null, 5L, null);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(known)))).isEqualTo(known);
         assertThat(StatusCodec.decode(Buffer.buffer(StatusCodec.encode(unknown))))

@@ -51,7 +51,7 @@ final class MemoryStore implements StorageListener {
                 node,
                 "kvorum",
                 Build.running("0.1.0"),
-                ConflictPolicy.SIBLINGS,
+                () -> ConflictPolicy.SIBLINGS,
                 FsyncPolicy.ALWAYS,
                 100,
                 1 << 20,

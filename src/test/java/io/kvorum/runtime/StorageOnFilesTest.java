@@ -37,7 +37,7 @@ class StorageOnFilesTest {
             "node1",
             "kvorum",
             Build.running("0.1.0"),
-            ConflictPolicy.LWW,
+            () -> ConflictPolicy.LWW,
             FsyncPolicy.ALWAYS,
             100,
             100_000,

@@ -88,7 +88,7 @@ public final class StorageRig implements StorageListener {
                 "node1",
                 "kvorum",
                 Build.running("0.1.0"),
-                policy,
+                () -> policy,
                 fsync,
                 100,
                 segmentBytes,

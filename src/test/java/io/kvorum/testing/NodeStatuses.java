@@ -33,7 +33,8 @@ public final class NodeStatuses {
                 null,
                 null,
                 null,
-                tasks);
+                tasks,
+                null);
     }
 
     /** A status with only the basic figures and the voting status. All other components are null. */
@@ -59,6 +60,7 @@ public final class NodeStatuses {
                 memoryUsedBytes,
                 memoryLimitBytes,
                 voting,
+                null,
                 null,
                 null,
                 null,

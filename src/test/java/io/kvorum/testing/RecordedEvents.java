@@ -81,7 +81,7 @@ public final class RecordedEvents implements ReplicationListener {
     }
 
     @Override
-    public void purgeEnded(long removed, Set<String> silent) {
+    public void purgeEnded(long removed, Set<String> silent, Set<String> down) {
         events.add("purge ended " + removed + " " + silent);
     }
 

@@ -73,6 +73,8 @@ public final class ClusterCommand {
                     patient(),
                     (session, servers) -> session.await(request.apply(RawClient.http(session.vertx(), servers))));
             show(answer, members(answer));
+            answer.getJsonArray("warnings", new JsonArray())
+                    .forEach(warning -> console().tell("warning: " + warning));
             return answer;
         }
 
@@ -130,7 +132,7 @@ public final class ClusterCommand {
                 "0:the node is a member",
                 ExitStatusHelp.REFUSED,
                 ExitStatusHelp.USAGE,
-                "4:the id or address conflicts with an existing member",
+                "4:the id or address conflicts with a member, or the node does not fit this cluster",
                 ExitStatusHelp.CHANGE_UNFINISHED
             },
             footer = {

@@ -49,6 +49,9 @@ public final class ClusterJson {
             if (!view.receivesFrom().isEmpty()) {
                 LayoutJson.writeTexts(json, "receivesFrom", view.receivesFrom());
             }
+            if (!view.warnings().isEmpty()) {
+                LayoutJson.writeTexts(json, "warnings", view.warnings());
+            }
         });
     }
 

@@ -131,7 +131,7 @@ public final class InternalRoutes {
             exchange.requireNoParameters();
             return Future.succeededFuture(NOTHING);
         }
-        return JsonBodies.read(exchange, route, config, deadline);
+        return JsonBodies.read(exchange, route, gate.config(), deadline);
     }
 
     /**
@@ -147,7 +147,7 @@ public final class InternalRoutes {
         }
         type.requireUtf8();
         exchange.requireBody();
-        return exchange.body(PeerCalls.REPLICATE.route().maxBytes().applyAsInt(config), deadline)
+        return exchange.body(PeerCalls.REPLICATE.route().maxBytes().applyAsInt(gate.config()), deadline)
                 .map(body -> records(body, batch))
                 .compose(records ->
                         gate.caughtUp(exchange, deadline).compose(ready -> merge(exchange, records, deadline)))
@@ -242,7 +242,7 @@ public final class InternalRoutes {
     /** Fetches many keys at once; see {@link FetchCodec}. */
     private Future<Answer> fetchAll(Exchange exchange) {
         long deadline = gate.enter(exchange, false);
-        return JsonBodies.read(exchange, PeerCalls.FETCH.route(), config, deadline)
+        return JsonBodies.read(exchange, PeerCalls.FETCH.route(), gate.config(), deadline)
                 .map(body -> FetchCodec.decodeRequest(body, limits.batchRecords(), rules))
                 .compose(wanted ->
                         gate.caughtUp(exchange, deadline).compose(ready -> answers(exchange, wanted, deadline)));

@@ -1,13 +1,16 @@
 package io.kvorum.http.internal;
 
 import io.kvorum.bus.CoordinatorMessages.CatchUp;
+import io.kvorum.bus.CoordinatorMessages.CheckCluster;
 import io.kvorum.bus.CoordinatorMessages.Hear;
 import io.kvorum.bus.CoordinatorMessages.HearLevels;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
@@ -36,6 +39,7 @@ import java.util.function.Supplier;
  */
 public final class PeerGate {
     private static final CharSequence CLUSTER = HttpHeaders.createOptimized(InternalHeaders.CLUSTER);
+    private static final CharSequence CLUSTER_ID = HttpHeaders.createOptimized(ClusterId.HEADER);
     private static final CharSequence PLACEMENT = HttpHeaders.createOptimized(InternalHeaders.PLACEMENT);
     private static final CharSequence EPOCH = HttpHeaders.createOptimized(InternalHeaders.EPOCH);
     private static final CharSequence TOPOLOGY = HttpHeaders.createOptimized(InternalHeaders.TOPOLOGY);
@@ -50,6 +54,7 @@ public final class PeerGate {
     private static final Future<Void> AT_ONCE = Future.succeededFuture();
 
     private final NodeBus bus;
+    private final Supplier<KvorumConfig> currentConfig;
     private final String node;
     private final String cluster;
     private final ClusterConfig founding;
@@ -64,6 +69,10 @@ public final class PeerGate {
     private final String version = BuildVersion.read();
     private Topology known;
     private String knownEpoch = "";
+
+    /** The id in the {@link #known} list; null if it has none. */
+    private String clusterId;
+
     /** The last level header that passed the check, cached because callers usually all send the same one. */
     private String goodLevels;
     /**
@@ -76,6 +85,7 @@ public final class PeerGate {
 
     /**
      * Creates the gate.
+     * @param currentConfig the configuration, whose {@code conflicts} a new node may still adopt from its cluster
      *
      * @param topology the current topology; null until the node knows it
      * @param layout the current layout; null until the node knows it
@@ -84,11 +94,13 @@ public final class PeerGate {
      */
     public PeerGate(
             NodeBus bus,
-            KvorumConfig config,
+            Supplier<KvorumConfig> currentConfig,
             Supplier<Topology> topology,
             Supplier<Layout> layout,
             Supplier<Incarnations> incarnations,
             Supplier<Levels> levels) {
+        KvorumConfig config = currentConfig.get();
+        this.currentConfig = currentConfig;
         this.bus = bus;
         this.node = config.node().id();
         this.cluster = config.cluster().name();
@@ -138,6 +150,9 @@ public final class PeerGate {
             return false;
         }
         greet(exchange, false);
+        if (isMemberOfAny() || config().isConflictsGiven()) {
+            exchange.putHeader(InternalHeaders.CONFLICTS, config().conflicts().configName());
+        }
         if (isMemberOfAny()) {
             return false;
         }
@@ -148,6 +163,11 @@ public final class PeerGate {
                     InternalHeaders.FOUNDERS, Integer.toString(founding.peers().size() + 1));
         }
         return true;
+    }
+
+    /** The configuration in force, which is final once a call has passed {@link #enter}. */
+    KvorumConfig config() {
+        return currentConfig.get();
     }
 
     /** Whether this node may send the formats of the given level. */
@@ -168,10 +188,14 @@ public final class PeerGate {
         if (current != known) {
             known = current;
             knownEpoch = Long.toString(current.epoch());
+            clusterId = ClusterId.of(current).orElse(null);
         }
         if (known != null) {
             exchange.putHeader(EPOCH, knownEpoch);
             exchange.putHeader(TOPOLOGY, known.digest());
+        }
+        if (clusterId != null) {
+            exchange.putHeader(CLUSTER_ID, clusterId);
         }
     }
 
@@ -428,6 +452,7 @@ public final class PeerGate {
     /**
      * Completes when this node has recorded the incarnations that the caller announces. Await it before every response,
      * because the response carries this node's incarnation and overwrites what the caller remembered of it.
+     * Fails if the caller belongs to another cluster with the same name.
      */
     Future<Void> heard(Exchange exchange, long deadlineNanos) {
         String caller = exchange.header(NODE);
@@ -436,8 +461,22 @@ public final class PeerGate {
         if (caller == null || incarnation == null || told == null) {
             return AT_ONCE;
         }
+        if (clusterId == null || !clusterId.equals(exchange.header(CLUSTER_ID))) {
+            PeerIdentity peer = InternalHeaders.identity(exchange::header, exchange.header(ADDRESS));
+            if (peer.needsCheck(known, told)) {
+                checked(peer.address());
+                return bus.ask(
+                                new CheckCluster(peer, exchange.header(RECEIVER) != null),
+                                exchange.waitMillis(deadlineNanos))
+                        .compose(same -> hear(exchange, caller, incarnation, deadlineNanos));
+            }
+        }
+        return hear(exchange, caller, incarnation, deadlineNanos);
+    }
+
+    private Future<Void> hear(Exchange exchange, String caller, String incarnation, long deadlineNanos) {
         hearLevels(exchange, caller);
-        if (told.agree(caller, incarnation, exchange.header(KNOWS))) {
+        if (incarnations.get().agree(caller, incarnation, exchange.header(KNOWS))) {
             return AT_ONCE;
         }
         Hear hear = new Hear(caller, incarnation, exchange.header(KNOWS));

@@ -2,7 +2,6 @@ package io.kvorum.node.coordinator;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
-import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.ClockState;
 import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.Incarnation;
@@ -13,18 +12,21 @@ import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StateFile;
+import io.kvorum.peer.ClusterCheck;
 import io.kvorum.peer.Introduction;
+import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.Peers;
+import io.kvorum.peer.SameClusterWire;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
+import io.kvorum.replication.quarantine.PurgeStatuses;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
@@ -34,7 +36,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class ClusterMembers implements Members.Ports {
     private final Members members;
     private final Peers peers;
     private final Introduction introduction;
+    private final ClusterCheck clusterCheck;
     private final boolean hasFounded;
     private final String proposedClusterId;
 
@@ -90,13 +92,23 @@ final class ClusterMembers implements Members.Ports {
         Member self = new Member(config.node().id(), address);
         members = new Members(
                 self, starting, config.cluster().vnodes(), view.readGate(), ports.clock(), ports.entropy(), this);
-        peers = new Peers(
+        PeerSettings settings = NodeOptions.peers(
+                config,
+                address,
+                new Placement(starting.quorum().n(), config.cluster().vnodes()),
+                ports::backlogBytes);
+        clusterCheck = new ClusterCheck(
                 ports.wire(),
-                NodeOptions.peers(
-                        config,
-                        address,
-                        new Placement(starting.quorum().n(), config.cluster().vnodes()),
-                        ports::backlogBytes),
+                settings,
+                new ClusterCheck.Configured(config.cluster().peers(), config.conflicts()),
+                members);
+        peers = new Peers(
+                new SameClusterWire(
+                        ports.wire(),
+                        members.membership()::topology,
+                        members.incarnationMonitor()::incarnations,
+                        peer -> clusterCheck.requireSameCluster(peer, true)),
+                settings,
                 members.membership(),
                 members.incarnationMonitor(),
                 members.levels(),
@@ -127,7 +139,13 @@ final class ClusterMembers implements Members.Ports {
 
     /** Registers the handlers for membership messages from other nodes and from operators. */
     void addTo(
-            HandlerTable handlers, ReplicationPorts replication, VoterMonitor voters, Moves moves, ClusterViews views) {
+            HandlerTable handlers,
+            ReplicationPorts replication,
+            VoterMonitor voters,
+            Moves moves,
+            PurgeStatuses statuses,
+            ClusterViews views) {
+        Joins joins = new Joins(config, members.membership(), clusterCheck, voters, moves, statuses);
         Membership membership = members.membership();
         Function<Future<?>, Future<CoordinatorMessages.ClusterView>> announced =
                 change -> change.compose(changed -> peers.announce()).map(told -> views.current());
@@ -135,39 +153,16 @@ final class ClusterMembers implements Members.Ports {
                         .hear(told.node(), told.incarnation(), told.knows()))
                 .on(CoordinatorMessages.HearLevels.class, this::hearLevels)
                 .on(
+                        CoordinatorMessages.CheckCluster.class,
+                        check -> clusterCheck.requireSameCluster(check.peer(), check.isCalledById()))
+                .on(
                         CoordinatorMessages.CatchUp.class,
                         known -> peers.catchUp(known.epoch(), known.digest(), known.senderAddress()))
                 .on(CoordinatorMessages.Learn.class, learn -> membership.learn(learn.topology()))
-                .on(CoordinatorMessages.Join.class, join -> announced.apply(admit(join, voters, moves)))
+                .on(CoordinatorMessages.Join.class, join -> announced.apply(joins.admit(join)))
                 .on(CoordinatorMessages.Confirm.class, confirm -> confirm(replication, voters)
                         .map(done -> views.current()))
                 .on(CoordinatorMessages.GetCluster.class, get -> Future.succeededFuture(views.current()));
-    }
-
-    private Future<Topology> admit(CoordinatorMessages.Join join, VoterMonitor voters, Moves moves) {
-        Membership membership = members.membership();
-        Applicant applicant = join.applicant();
-        if (applicant == null) {
-            Applicant.requireNoGrowth(
-                    membership.topology(),
-                    join.member(),
-                    membership.layout().spec().n());
-            return membership.join(join.member());
-        }
-        UnaryOperator<Topology> admission = current -> {
-            VotingStatus voting = voters.status();
-            boolean canMove = moves.defersJoins()
-                    || (voting != null && !voting.state().equals(VotingStatus.WAITING) && moves.canAddNode());
-            int n = membership.layout().spec().n();
-            boolean grows = applicant.makesGrow(current, n, config.quorum().isNGiven());
-            return applicant.admittedTo(current, join.member(), n, canMove, grows);
-        };
-        String id = join.member().id();
-        Topology admitted = admission.apply(membership.topology());
-        boolean isImmediate = admitted.isMember(id) && !membership.topology().isMember(id);
-        return isImmediate && applicant.room() != null
-                ? moves.requireRoom(id, applicant.room(), admitted).compose(fits -> membership.change(admission))
-                : membership.change(admission);
     }
 
     private Future<Void> hearLevels(CoordinatorMessages.HearLevels told) {
@@ -286,6 +281,7 @@ final class ClusterMembers implements Members.Ports {
         }
         Map<String, String> attributes = new TreeMap<>();
         attributes.put(MemberEntry.LEVEL, Integer.toString(levels.own().speaks()));
+        attributes.put(MemberEntry.CONFLICTS, config.conflicts().configName());
         attributes.put(MemberEntry.TLS, config.tls().isOn() ? "yes" : "no");
         if (config.node().zone() != null) {
             attributes.put(MemberEntry.ZONE, config.node().zone());

@@ -158,7 +158,7 @@ public final class CoordinatorService {
                 List.of(transfer, members, formerReplicas, repair, purges, oldFiles, moves, paxos, watches(), health);
         listenTo(members, movePorts);
 
-        cluster.addTo(clusterHandlers, replication, paxos.voters(), moves, views);
+        cluster.addTo(clusterHandlers, replication, paxos.voters(), moves, oldFiles.statuses(), views);
         movePorts.addTo(clusterHandlers, moves, members.membership(), replication, views::current);
         voters.addTo(clusterHandlers, paxos);
         new ExplainService(settings, replication, members.membership(), others, repair.hintedHandoff(), largeReads)
@@ -237,6 +237,7 @@ public final class CoordinatorService {
                 peers()::transfer,
                 this::receive,
                 source -> oldFiles.statuses().inheritHorizon(source),
+                source -> oldFiles.statuses().hasNeverRun(source),
                 storage::renewActor,
                 scheduler,
                 backoff,

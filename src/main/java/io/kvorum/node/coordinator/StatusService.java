@@ -12,15 +12,19 @@ import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.OldFilesStatus;
 import io.kvorum.cluster.QuotaStatus;
+import io.kvorum.cluster.SettingsStatus;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.BuildVersion;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.RequestTotals;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.transfer.ReadGate;
@@ -40,6 +44,7 @@ import java.util.stream.Stream;
  * status and metrics always agree. Used on the coordinator's loop.
  */
 public final class StatusService {
+    private final KvorumConfig config;
     private final ClusterViews views;
 
     private final Peers peers;
@@ -61,6 +66,7 @@ public final class StatusService {
      * @param registry the metrics from which this node's figures are read
      */
     public StatusService(
+            KvorumConfig config,
             ClusterViews views,
             Peers peers,
             NodeView view,
@@ -70,6 +76,7 @@ public final class StatusService {
             Supplier<String> accounts,
             ClusterClock clock,
             MeterRegistry registry) {
+        this.config = config;
         this.views = views;
         this.peers = peers;
         this.readGate = view.readGate();
@@ -117,7 +124,24 @@ public final class StatusService {
                 figure("kvorum.files.stale"),
                 oldFiles.get(),
                 figure("kvorum.purge.held.back.bytes"),
-                tasks.statuses());
+                tasks.statuses(),
+                settings(seen.layout().spec()));
+    }
+
+    private SettingsStatus settings(QuorumSpec quorum) {
+        LimitsConfig limits = config.limits();
+        return new SettingsStatus(
+                Map.of(
+                        SettingsStatus.CONFLICTS,
+                        config.conflicts().configName(),
+                        "limits.valueBytes",
+                        String.valueOf(limits.valueBytes()),
+                        "limits.batchBytes",
+                        String.valueOf(limits.batchBytes()),
+                        "limits.batchRecords",
+                        String.valueOf(limits.batchRecords())),
+                quorum.w(),
+                quorum.r());
     }
 
     private static QuotaStatus quota(QuotaUsage usage) {

@@ -14,6 +14,7 @@ import io.kvorum.replication.status.ClusterTasks;
 import io.kvorum.replication.status.FaultTolerance;
 import io.kvorum.replication.status.MoveProgress;
 import io.kvorum.replication.status.NodeWarnings;
+import io.kvorum.replication.status.SettingWarnings;
 import io.kvorum.replication.status.ZoneWarnings;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,12 @@ final class StatusSummary {
 
     private List<String> warnings(Layout layout, ClusterTasks tasks) {
         List<String> warnings = new ArrayList<>(NodeWarnings.of(told(), view.topology()::isMember));
+        SettingWarnings settings = new SettingWarnings(told());
+        warnings.addAll(settings.differences());
+        // Once a move has set the quorums, the nodes ignore their own.
+        if (view.topology().layout().quorum() == null) {
+            settings.missingOverlap(layout.spec().n()).ifPresent(warnings::add);
+        }
         warnings.addAll(tasks.warnings());
         // Omit zone warnings during a layout change, which may be their remedy.
         if (view.move() == null) {

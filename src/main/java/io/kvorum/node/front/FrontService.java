@@ -11,6 +11,7 @@ import io.kvorum.node.startup.PeerStartupWait;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.peer.FrontLinks;
 import io.kvorum.peer.PeerReplicas;
+import io.kvorum.peer.SameClusterWire;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
@@ -57,7 +58,17 @@ public final class FrontService {
         FrontLinks.Known known = new FrontLinks.Known(
                 view::topology, view::incarnations, service.members().levels()::levels);
         links = new FrontLinks(
-                service.peers(), home, known, ports.wire(), ports.clock(), ports.scheduler()::soon, ports.entropy());
+                service.peers(),
+                home,
+                known,
+                new SameClusterWire(
+                        ports.wire(),
+                        view::topology,
+                        view::incarnations,
+                        peer -> home.ask(new CoordinatorMessages.CheckCluster(peer, true))),
+                ports.clock(),
+                ports.scheduler()::soon,
+                ports.entropy());
         ReplicationSettings settings = NodeOptions.replication(config, ports.readBytes(), ports.busy());
         Replicas replicas = new ClusterReplicas(
                 settings.self(),

@@ -184,15 +184,22 @@ public final class ReplicationMeters implements ReplicationListener {
     }
 
     @Override
-    public void purgeEnded(long count, Set<String> silent) {
+    public void purgeEnded(long count, Set<String> silent, Set<String> down) {
         if (silent.isEmpty()) {
             LOG.info("Removed {} tombstones older than tombstones.keepSeconds", count);
+        } else if (down.isEmpty()) {
+            LOG.info(
+                    "Removed {} tombstones older than tombstones.keepSeconds. Purging is paused on {}. That is normal for"
+                            + " about five minutes after a dead node was removed, and while a member starts, checks old files or has"
+                            + " tombstones.keepSeconds=0",
+                    count,
+                    NodeNames.format(silent));
         } else {
             LOG.info(
                     "Removed {} tombstones older than tombstones.keepSeconds. The rest must wait until {} can take"
                             + " part in a purge",
                     count,
-                    NodeNames.format(silent));
+                    NodeNames.format(down));
         }
     }
 

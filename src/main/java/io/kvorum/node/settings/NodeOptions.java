@@ -185,12 +185,12 @@ public final class NodeOptions {
                 config.quorum().maxTimeoutMs());
     }
 
-    public static StorageSettings storage(KvorumConfig config, boolean salvage) {
+    public static StorageSettings storage(KvorumConfig config, Supplier<ConflictPolicy> conflicts, boolean salvage) {
         return new StorageSettings(
                 config.node().id(),
                 config.cluster().name(),
                 Build.running(BuildVersion.read()),
-                config.conflicts(),
+                conflicts,
                 config.wal().fsync(),
                 config.wal().fsyncIntervalMs(),
                 config.wal().segmentBytes(),

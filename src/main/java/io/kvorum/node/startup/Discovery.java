@@ -6,6 +6,7 @@ import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.ProbeResult;
+import io.kvorum.cluster.StatedConflicts;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.Founders;
 import io.kvorum.config.KvorumConfig;
@@ -13,6 +14,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.node.coordinator.CoordinatorService;
 import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StoredState;
 import io.kvorum.peer.Introduction;
@@ -61,6 +63,8 @@ public final class Discovery {
 
     private final BootstrapDecision decision;
     private final Newcomer newcomer;
+    private final ConflictSetting conflicts;
+    private final boolean isEmpty;
     private final SeedProbe seedProbe;
     private final Scheduler scheduler;
     private final Clock clock;
@@ -83,12 +87,16 @@ public final class Discovery {
     Discovery(
             BootstrapDecision decision,
             Newcomer newcomer,
+            ConflictSetting conflicts,
+            boolean isEmpty,
             SeedProbe seedProbe,
             Scheduler scheduler,
             Clock clock,
             Entropy entropy) {
         this.decision = decision;
         this.newcomer = newcomer;
+        this.conflicts = conflicts;
+        this.isEmpty = isEmpty;
         this.seedProbe = seedProbe;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -127,6 +135,8 @@ public final class Discovery {
         return new Discovery(
                 decision,
                 new Newcomer(config, decision.founders(), ports.clock()),
+                stored.conflicts(),
+                stored.isEmpty(),
                 new SeedProbe(
                         ports.wire(),
                         NodeOptions.peers(config, address, config.placement(), ports::backlogBytes),
@@ -211,8 +221,10 @@ public final class Discovery {
         BootstrapDecision.Step step = decision.next(seen, millisSince(begunNanos) < patienceMillis(seen));
         twinSeen &= step instanceof BootstrapDecision.Twin;
         if (step instanceof BootstrapDecision.Start start) {
+            settleConflicts(step, seen);
             found.tryComplete(start);
         } else if (step instanceof BootstrapDecision.Ask ask) {
+            settleConflicts(step, seen);
             ask(ask.address());
         } else if (step instanceof BootstrapDecision.Refuse refuse) {
             found.tryFail(new KvorumException(FailureCode.MEMBER_CONFLICT, refuse.why()));
@@ -220,6 +232,32 @@ public final class Discovery {
             awaitEnd(twin.address());
         } else if (step instanceof BootstrapDecision.Wait wait) {
             await(wait);
+        }
+    }
+
+    /**
+     * Lets a new node without records adopt the cluster's conflict policy. A member keeps its own, because a rolling
+     * restart is the only way to change it.
+     *
+     * @throws KvorumException MEMBER_CONFLICT if a newcomer differs from the members, which fails the start
+     */
+    private void settleConflicts(BootstrapDecision.Step step, List<ProbeResult> seen) {
+        String id = decision.self().id();
+        StatedConflicts stated = decision.conflicts(seen);
+        boolean isNewcomer = decision.isNewcomer(step, seen);
+        if (isEmpty && (isNewcomer || decision.stored() == null)) {
+            stated.toAdopt(id).ifPresent(conflicts::adopt);
+        }
+        if (isNewcomer) {
+            stated.requireFit(id, conflicts.policy());
+        }
+        boolean isGuess =
+                !conflicts.config().isConflictsGiven() && stated.toAdopt(id).isEmpty();
+        if (isGuess && isNewcomer && step instanceof BootstrapDecision.Start) {
+            LOG.warn(
+                    "Using conflicts={}, because the members differ or are too old to state theirs. If the cluster uses the"
+                            + " other value, stop this node now and set conflicts",
+                    conflicts.policy().configName());
         }
     }
 

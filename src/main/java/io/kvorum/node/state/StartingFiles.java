@@ -4,6 +4,8 @@ import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.DataLossCheck;
+import io.kvorum.cluster.Incarnations;
+import io.kvorum.cluster.Rejoin;
 import io.kvorum.cluster.StartingState;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
@@ -39,6 +41,8 @@ public final class StartingFiles {
             forgetOwnCluster(stored, id);
         }
         Topology settled = directory.read(StateFile.SETTLED).orElse(null);
+        Incarnations incarnations =
+                markIfRejoining(stored, stored.topology() == null ? settled : stored.topology(), start, config);
         DataLossCheck check = new DataLossCheck(
                 id, start, stored.incarnations(), stored.isEmpty(), directory.exists(StateFile.TOPOLOGY));
         if (settled == null) {
@@ -50,6 +54,7 @@ public final class StartingFiles {
         QuorumSpec quorum = config.quorum().spec().withN(n(config, start, before, mayChange));
         Placement placement = new Placement(quorum.n(), config.cluster().vnodes());
         keepPlacement(directory, placement, mayChange);
+        stored.conflicts().save(directory);
         // If a move has set the quorum, ClusterMoves logs the warning instead.
         if (start.topology().layout().quorum() == null && overridesGiven(quorum, config.quorum())) {
             LOG.warn(
@@ -62,7 +67,7 @@ public final class StartingFiles {
                 start.topology(),
                 settled,
                 quorum,
-                stored.incarnations(),
+                incarnations,
                 stored.levels(),
                 start.foundingLevel(),
                 voterUnder(id, placement, leavesOwnCluster ? null : stored.voter(), directory),
@@ -163,5 +168,26 @@ public final class StartingFiles {
         }
         directory.deleteDurably(StateFile.VOTER);
         return null;
+    }
+
+    /**
+     * Marks the files for the check of old files if the node starts with a list that has taken it back. That list is
+     * about to replace the only evidence that the node was away.
+     */
+    private static Incarnations markIfRejoining(
+            StoredState stored, Topology ofFilesOrNull, BootstrapDecision.Start start, KvorumConfig config)
+            throws IOException {
+        if (ofFilesOrNull == null || stored.isEmpty() || config.tombstones().keepSeconds() == 0) {
+            return stored.incarnations();
+        }
+        Rejoin rejoin = new Rejoin(config.node().id(), ofFilesOrNull, start.topology());
+        if (!rejoin.bringsOldFiles()) {
+            return stored.incarnations();
+        }
+        Incarnations marked = rejoin.mark(
+                stored.incarnations(),
+                start.n() > 0 ? start.n() : config.quorum().n());
+        stored.directory().write(StateFile.INCARNATIONS, marked);
+        return marked;
     }
 }

@@ -53,22 +53,28 @@ final class StartingTopology {
         if (!topology.isNode(self.id())) {
             LOG.warn(
                     "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, wait for"
-                            + " rebalancing to finish, then restart the node with --join and an empty data directory",
+                            + " rebalancing to finish, then restart the node with --join. It will then check its files for"
+                            + " keys that were deleted since",
                     self.id());
         }
         return topology;
     }
 
     /**
-     * Logs that the stored list overrides cluster.join or cluster.peers. These are not warnings, because a node needs
-     * those settings again after losing its disk.
+     * Logs that the stored list overrides cluster.join or cluster.peers. Only their absence gets a warning, because a
+     * node needs those settings again after losing its disk.
      */
     private static void reportStoredMembers(Topology topology, ClusterConfig cluster, List<Member> configured) {
         List<String> unlisted = topology.memberIds().stream()
                 .filter(id ->
                         configured.stream().noneMatch(member -> member.id().equals(id)))
                 .toList();
-        if (cluster.join() != null && topology.nodes().size() > 1) {
+        if (cluster.join() == null && cluster.peers().isEmpty() && !unlisted.isEmpty()) {
+            LOG.warn(
+                    "This node belongs to a cluster, but has neither cluster.join nor cluster.peers. If it ever loses its"
+                            + " disk, it will start alone and answer that keys do not exist. Add \"--join {}\" to its command line",
+                    topology.find(unlisted.get(0)).orElseThrow().address());
+        } else if (cluster.join() != null && topology.nodes().size() > 1) {
             LOG.info(
                     "This node already belongs to a cluster (members: {}), so cluster.join cannot move it to another."
                             + " That takes an empty data directory",

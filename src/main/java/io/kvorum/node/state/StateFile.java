@@ -11,6 +11,7 @@ import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.replication.transfer.CopyPositionsFile;
 import io.kvorum.ring.Placement;
 import io.kvorum.storage.metadata.SealedJson;
+import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.MalformedRecordException;
 import java.util.function.Function;
 
@@ -70,6 +71,13 @@ public record StateFile<T>(
             StateFile::encode,
             StateFile::placement,
             "The node will use quorum.n and cluster.vnodes from its configuration");
+
+    /** Exists while the node keeps siblings. Its content is only for people, so no damage can make a node drop them. */
+    static final StateFile<ConflictPolicy> SIBLINGS = dispensable(
+            "siblings.json",
+            policy -> new SealedJson().put("conflicts", policy.configName()).seal(),
+            content -> ConflictPolicy.SIBLINGS,
+            "Start the node with --set conflicts=siblings");
 
     public interface Decoder<T> {
         T decode(byte[] content) throws MalformedRecordException;

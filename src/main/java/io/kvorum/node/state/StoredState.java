@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * A starting node's state according to its data directory, before it has contacted any other node.
  *
  * @param directory the directory from which the state was read
+ * @param conflicts the conflict policy, which an empty node may yet adopt from its cluster
  * @param topology the last known member list, with the addresses from the configuration; null if there is none
  * @param voter the node's state as a Paxos voter; null if it is a new voter
  * @param incarnations this node's incarnation, including the current start, and those that it knows of other nodes
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public record StoredState(
         StateDirectory directory,
+        ConflictSetting conflicts,
         Topology topology,
         VoterState voter,
         Incarnations incarnations,
@@ -46,10 +48,16 @@ public record StoredState(
      * @throws io.kvorum.storage.StorageException if the member list on disk is damaged
      */
     public static StoredState read(
-            StateDirectory directory, Entropy entropy, KvorumConfig config, String address, StorageService recovered)
+            StateDirectory directory,
+            Entropy entropy,
+            ConflictSetting conflicts,
+            String address,
+            StorageService recovered)
             throws IOException {
+        KvorumConfig config = conflicts.config();
         return new StoredState(
                 directory,
+                conflicts,
                 StartingTopology.read(directory, config, address),
                 readVoter(directory, recovered.lostRecords()),
                 countStart(directory, entropy),

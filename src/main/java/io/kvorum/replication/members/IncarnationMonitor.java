@@ -3,6 +3,7 @@ package io.kvorum.replication.members;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Rejoin;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Entropy;
@@ -69,6 +70,12 @@ public final class IncarnationMonitor implements TopologyListener {
 
     /** Called when a check of old files begins; null if this node's files cannot hold purged values. */
     private Runnable whenQuarantined;
+
+    /** Called when this node rejoins with its files; null if no value is ever purged. */
+    private Runnable whenRejoined;
+
+    /** The change that is about to take this node back, while its member list is being saved; otherwise null. */
+    private Rejoin rejoin;
 
     private boolean advanceDue;
 
@@ -178,6 +185,11 @@ public final class IncarnationMonitor implements TopologyListener {
         whenQuarantined = listener;
     }
 
+    /** Enables the check for a node that rejoins. Even files that were new at this start can be old by then. */
+    public void onRejoin(Runnable listener) {
+        whenRejoined = listener;
+    }
+
     /**
      * Makes this node allow for members that have missed purges; see {@link Vouchers}. Requires {@link #onQuarantine}.
      *
@@ -216,6 +228,11 @@ public final class IncarnationMonitor implements TopologyListener {
 
     /** Completes when this member list may replace the one on disk. Fails if a doubt about the files cannot be saved. */
     Future<Void> beforeSaving(Topology next) {
+        rejoin = rejoinBy(next);
+        if (rejoin != null) {
+            unsaved = true;
+            return requireSaved();
+        }
         if (ring == null || isConfirmed() || vouchers.hasSameReplicas(next)) {
             return Future.succeededFuture();
         }
@@ -243,6 +260,13 @@ public final class IncarnationMonitor implements TopologyListener {
             unsaved = true;
         }
         return requireSaved();
+    }
+
+    /** Returns null unless the list takes this node back with files that may hold purged values. */
+    private Rejoin rejoinBy(Topology next) {
+        Rejoin change = new Rejoin(self, topology, next);
+        boolean mayHoldOldValues = whenQuarantined != null || topology.knows(self);
+        return whenRejoined != null && mayHoldOldValues && change.bringsOldFiles() ? change : null;
     }
 
     private Future<Void> requireSaved() {
@@ -309,6 +333,13 @@ public final class IncarnationMonitor implements TopologyListener {
     @Override
     public void changed(Topology after, Ring before, Ring now) {
         topology = after;
+        if (rejoin != null) {
+            quarantineIsPrecaution = false;
+            keep(rejoin.mark(incarnations, configured.n()));
+            rejoin = null;
+            updateGate();
+            whenRejoined.run();
+        }
         decide();
     }
 
@@ -534,8 +565,9 @@ public final class IncarnationMonitor implements TopologyListener {
         if (isConfirmed()) {
             incarnations = incarnations.withUncheckedLevel(0);
         }
-        Incarnations changed = (advanceDue ? incarnations.advanced() : incarnations)
+        Incarnations due = (advanceDue ? incarnations.advanced() : incarnations)
                 .withQuarantine(incarnations.isQuarantined() || listIsLater);
+        Incarnations changed = rejoin == null ? due : rejoin.mark(due, configured.n());
         advanceDue = false;
         unsaved = false;
         boolean withLoss = lossUnsaved;

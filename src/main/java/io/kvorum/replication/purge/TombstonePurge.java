@@ -132,7 +132,7 @@ public final class TombstonePurge {
     private void walked(Visit visit) {
         Set<String> silent = visit.permit.awaited();
         if (visit.removed > 0 || !silent.equals(lastSilent)) {
-            ports.listener().purgeEnded(visit.removed, silent);
+            ports.listener().purgeEnded(visit.removed, silent, PurgePermit.down(silent, ports));
         }
         lastSilent = silent;
         // Retry soon after a blocked scan. A member that does not respond has usually just received an old record.

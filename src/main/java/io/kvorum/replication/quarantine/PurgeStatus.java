@@ -10,15 +10,21 @@ import java.util.Set;
  * @param awaited the sources without which the node cannot finish receiving its key ranges
  * @param cleanups which keys each member may hold, as far as the node knows
  * @param keepsForever whether the node keeps tombstones forever, which no other member may then purge either
+ * @param neverHeard the nodes that have left since all members last settled, and of which this node knows no incarnation
  */
 public record PurgeStatus(
-        PurgeHorizon horizon, State state, Set<String> awaited, CleanupReports cleanups, boolean keepsForever) {
+        PurgeHorizon horizon,
+        State state,
+        Set<String> awaited,
+        CleanupReports cleanups,
+        boolean keepsForever,
+        Set<String> neverHeard) {
     /**
      * The status assumed for a member whose version has no purge horizon. Such a member is a witness for the keys that
      * it serves, and is not awaited for other keys.
      */
     static final PurgeStatus UNKNOWN =
-            new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of(), CleanupReports.NONE, false);
+            new PurgeStatus(PurgeHorizon.NONE, State.REBUILDING, Set.of(), CleanupReports.NONE, false, Set.of());
 
     /** The state of the node's data, which determines what it means if the node has no record of a key. */
     public enum State {
@@ -40,6 +46,7 @@ public record PurgeStatus(
 
     public PurgeStatus {
         awaited = Set.copyOf(awaited);
+        neverHeard = Set.copyOf(neverHeard);
     }
 
     boolean hasLostData() {

@@ -1,6 +1,9 @@
 package io.kvorum.replication.quarantine;
 
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
+import io.kvorum.cluster.MemberEntry;
+import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicaFailures;
@@ -13,7 +16,9 @@ import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Reports this node's {@link PurgeStatus}, and requests the statuses of the other members. Used on the coordinator's
@@ -85,8 +90,62 @@ public final class PurgeStatuses {
                                     state,
                                     host.transfer().awaited(),
                                     host.formerReplicas().reports(),
-                                    !settings.retention().isLimited());
+                                    !settings.retention().isLimited(),
+                                    neverHeard());
                 });
+    }
+
+    private Set<String> neverHeard() {
+        Incarnations known = host.members().incarnationMonitor().incarnations();
+        return recentlyDeparted(host.members().membership().topology()).stream()
+                .filter(id -> known.knownText(id) == null)
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> recentlyDeparted(Topology topology) {
+        return topology.departed().stream().filter(topology::mayStillHandOver).toList();
+    }
+
+    /**
+     * Yields whether a node that has left never took part in the cluster, as after a mistyped join. This node's own
+     * word is not enough, because the node may have taken writes beyond a partition. So all members must say so, none
+     * of them may have lost data, and no node that ran may have left too. Never fails.
+     */
+    public Future<Boolean> hasNeverRun(String node) {
+        Topology topology = host.members().membership().topology();
+        List<String> departed = recentlyDeparted(topology);
+        if (!departed.contains(node) || !neverHeard().containsAll(departed)) {
+            return Future.succeededFuture(false);
+        }
+        return ofAll().map(all -> topology.memberIds().stream()
+                        .map(all::get)
+                        .allMatch(status -> status != null
+                                && !status.hasLostData()
+                                && status.neverHeard().containsAll(departed))
+                && topology.lastChange()
+                        == host.members().membership().topology().lastChange());
+    }
+
+    /** Yields the members that are checking old files, or have just joined and may be about to. Never fails. */
+    public Future<List<String>> mayBeChecking() {
+        Topology topology = host.members().membership().topology();
+        return ofAll().map(all -> topology.entries().stream()
+                .filter(MemberEntry::isMember)
+                .filter(member -> all.containsKey(member.id())
+                        ? all.get(member.id()).state() == State.QUARANTINED
+                        : member.joinedAt() > Math.max(1, topology.settledAt()))
+                .map(MemberEntry::id)
+                .toList());
+    }
+
+    /** Like {@link #ofOthers}, with this node's own status. */
+    private Future<Map<String, PurgeStatus>> ofAll() {
+        return ofOthers().compose(all -> own().otherwiseEmpty().map(own -> {
+            if (own != null) {
+                all.put(settings.self(), own);
+            }
+            return all;
+        }));
     }
 
     private State ownState() {

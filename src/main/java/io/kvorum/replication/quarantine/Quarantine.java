@@ -109,6 +109,7 @@ final class Quarantine implements PacedWalk.Visitor {
     void start() {
         boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
         if (mayHoldPurgedValues) {
+            guardSiblings();
             members.incarnationMonitor().onQuarantine(this::begin);
             // Not the level in use, because old files may date from before the cluster reached it.
             if (speaksIndependentRanges()) {
@@ -118,11 +119,17 @@ final class Quarantine implements PacedWalk.Visitor {
                     .awaitFirstResponses(Future.future(timeIsUp -> firstResponses =
                             ports.scheduler().after(settings.peerTimeoutMillis(), timeIsUp::complete)));
         }
-        if ((mayHoldPurgedValues || !isDone()) && settings.policy() == ConflictPolicy.SIBLINGS) {
-            members.readGate().guardSiblings();
+        if (settings.retention().isLimited()) {
+            members.incarnationMonitor().onRejoin(this::begin);
         }
         if (!isDone()) {
             begin();
+        }
+    }
+
+    private void guardSiblings() {
+        if (settings.policy() == ConflictPolicy.SIBLINGS) {
+            members.readGate().guardSiblings();
         }
     }
 
@@ -157,6 +164,7 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     private void begin() {
+        guardSiblings();
         endTask();
         task = host.tasks().begin(TaskKind.OLD_FILES_CHECK);
         horizonOfFiles();
@@ -331,9 +339,22 @@ final class Quarantine implements PacedWalk.Visitor {
         }
     }
 
+    /**
+     * The ring whose replicas can tell what became of a value. With N=1 there is no other replica. A node that rejoins
+     * then asks the members that took its keys over, unless a later change has left it unclear who they are.
+     */
+    private Ring ringOfWitnesses(Ring current) {
+        Topology others = members.membership().topology().without(settings.self());
+        boolean asksSuccessors = members.incarnationMonitor().incarnations().hasHandedOver()
+                && !others.members().isEmpty()
+                && others.lastChange() <= others.settledAt();
+        return asksSuccessors ? current.placement().ring(others.epoch(), others.ringMembers()) : current;
+    }
+
     /** The check of one batch of records, under one layout. */
     private final class Check {
         private final Layout by;
+        private final Ring ofWitnesses;
         private final PurgeHorizon ownHorizon;
         private final Witnesses witnesses;
 
@@ -349,6 +370,7 @@ final class Quarantine implements PacedWalk.Visitor {
 
         Check(Layout by, PurgeHorizon ownHorizon, Map<String, PurgeStatus> others, PacedWalk.Part part) {
             this.by = by;
+            this.ofWitnesses = ringOfWitnesses(by.ring());
             this.ownHorizon = ownHorizon;
             this.witnesses = new Witnesses(settings.self(), by.ring().nodes(), others);
             this.doesWithoutSome = statuses.canDoWithoutSilent(others);
@@ -392,7 +414,7 @@ final class Quarantine implements PacedWalk.Visitor {
             if (unexpired(record.versioned()).isEmpty()) {
                 return Future.succeededFuture();
             }
-            List<String> others = by.ring().replicas(record.key()).nodes().stream()
+            List<String> others = ofWitnesses.replicas(record.key()).nodes().stream()
                     .filter(node -> !node.equals(settings.self()))
                     .toList();
             PurgeEvidence evidence =

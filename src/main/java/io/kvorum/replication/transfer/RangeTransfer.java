@@ -64,6 +64,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * @param merge merges records into this node's storage. Completes when they are on disk, and fails if one was
      *     refused
      * @param inheritHorizon adopts a source's purge horizon, and completes when that is on disk
+     * @param hasNeverRun yields whether a departed node is known to hold nothing, because no member has ever heard it
      * @param renewActor makes this node mint under a new actor from the next write on
      * @param backoff how long to wait before a failed source is asked again
      * @param digests gives the digests of this node and of a source that has made an offer
@@ -73,6 +74,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             TransferSource source,
             Function<List<Record>, Future<Void>> merge,
             Function<Member, Future<Void>> inheritHorizon,
+            Function<String, Future<Boolean>> hasNeverRun,
             Runnable renewActor,
             Scheduler scheduler,
             Backoff backoff,
@@ -86,6 +88,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                     source,
                     other,
                     inheritHorizon,
+                    hasNeverRun,
                     renewActor,
                     scheduler,
                     backoff,

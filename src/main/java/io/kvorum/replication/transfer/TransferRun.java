@@ -308,16 +308,36 @@ final class TransferRun {
         }
         pull.failures++;
         if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
-            pulls.remove(node);
             missesSource = true;
-            needed = Math.min(needed, done + pulls.size());
             ports.listener().sourceGivenUp(node);
-            endWhenReceived();
+            drop(node);
             return;
         }
         long delay = ports.backoff().delayMillis(pull.failures);
         ports.listener().sourceFailed(node, failure, delay);
-        ports.scheduler().after(delay, () -> next(pull));
+        ports.scheduler().after(delay, () -> retry(pull));
+        endWhenReceived();
+    }
+
+    /** Asks a source again, unless it has left without ever having run. */
+    private void retry(Pull pull) {
+        String node = pull.lastKnown.id();
+        if (stopped || member.apply(node) != null) {
+            next(pull);
+            return;
+        }
+        ports.hasNeverRun().apply(node).onSuccess(holdsNothing -> {
+            if (holdsNothing) {
+                drop(node);
+            } else {
+                next(pull);
+            }
+        });
+    }
+
+    private void drop(String source) {
+        pulls.remove(source);
+        needed = Math.min(needed, done + pulls.size());
         endWhenReceived();
     }
 

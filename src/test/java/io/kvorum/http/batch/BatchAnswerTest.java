@@ -93,8 +93,8 @@ class BatchAnswerTest {
         admission = new Admission(config.limits().inFlightRequests(), () -> BODY_BYTES).onLoop(scheduler);
         // The batch itself.
         admission.admit();
-        Gateway gateway =
-                new Gateway(new NodeBus(new Coordinator(), "node1"), config, new SystemClock(), scheduler, admission);
+        Gateway gateway = new Gateway(
+                new NodeBus(new Coordinator(), "node1"), () -> config, new SystemClock(), scheduler, admission);
         return new BatchAnswer(
                 transport -> gateway.batch(Sender.TRUSTED, operation -> RequestOptions.NONE, "id", transport),
                 MediaType.NDJSON_NAME);

@@ -54,7 +54,7 @@ class TransferRoutesTest {
         };
         InternalCalls node = new InternalCalls(
                 new NodeBus(empty, "node1"),
-                CONFIG,
+                () -> CONFIG,
                 new ManualClock(),
                 readGate,
                 () -> TOPOLOGY,

@@ -50,7 +50,7 @@ class RequestMemoryTest {
         ManualClock clock = new ManualClock();
         Future<StorageService> opened = StorageService.open(
                 new StoragePorts(new FaultyDisk(), disk, clock, new ManualScheduler(clock), new SeededEntropy(1)),
-                NodeOptions.storage(config, false),
+                NodeOptions.storage(config, config::conflicts, false),
                 NodeOptions.retention(config),
                 new StorageMeters(new SimpleMeterRegistry(), clock, failure -> {}));
         while (disk.runOne()) {}

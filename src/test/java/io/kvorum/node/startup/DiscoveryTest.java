@@ -6,8 +6,10 @@ import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.BootstrapDecision;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.SeedProbe;
 import io.kvorum.peer.Wire;
@@ -71,6 +73,8 @@ class DiscoveryTest {
         return new Discovery(
                 arrival,
                 new Newcomer(Configs.of("node.id=node2"), arrival.founders(), time.clock()),
+                new ConflictSetting(KvorumConfig.defaults()),
+                true,
                 new SeedProbe(
                         this::answer,
                         settings,

@@ -41,7 +41,15 @@ class MemberListDamageTest {
         Topology stored = StartingTopology.read(files, CONFIG, "localhost:8081");
         Topology starting = stored == null ? CONFIGURED : stored;
         StoredState state = new StoredState(
-                files, stored, null, Incarnations.of(Incarnation.first(() -> 7)), null, false, false, null);
+                files,
+                new ConflictSetting(KvorumConfig.defaults()),
+                stored,
+                null,
+                Incarnations.of(Incarnation.first(() -> 7)),
+                null,
+                false,
+                false,
+                null);
         return new Lists(
                 starting,
                 StartingFiles.read(state, new BootstrapDecision.Start(starting, starting), CONFIG)

@@ -50,7 +50,15 @@ class StartingFilesTest {
                 Configs.of(Stream.concat(Stream.of("node.id=b", "cluster.join=a:8080"), Stream.of(settings))
                         .toArray(String[]::new));
         StoredState state = new StoredState(
-                directory, stored, VOTER, Incarnations.of(Incarnation.first(() -> 1)), null, isEmpty, false, null);
+                directory,
+                new ConflictSetting(KvorumConfig.defaults()),
+                stored,
+                VOTER,
+                Incarnations.of(Incarnation.first(() -> 1)),
+                null,
+                isEmpty,
+                false,
+                null);
         return StartingFiles.read(state, new BootstrapDecision.Start(topology, topology, 1, toldN), config);
     }
 

@@ -73,4 +73,15 @@ class StartingTopologyTest {
                             line -> assertThat(line).contains("node3", "has left the cluster"));
         }
     }
+
+    @Test
+    void member_without_any_seed_is_warned_that_it_would_start_alone_after_losing_its_disk() throws IOException {
+        try (LoggedLines lines = LoggedLines.of(StartingTopology.class.getName())) {
+            started(Topology.initial(List.of(new Member("node1", "a:1"))), "a:1");
+            assertThat(lines.all()).isEmpty();
+
+            started(KNOWN, "a:1");
+            assertThat(lines.all()).singleElement().asString().contains("will start alone", "--join b:1");
+        }
+    }
 }

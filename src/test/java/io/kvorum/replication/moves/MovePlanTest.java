@@ -93,6 +93,7 @@ class MovePlanTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -85,7 +85,7 @@ class BulkRemovalTest {
                 "limits.diskReserveBytes=0");
         storage = await(StorageService.open(
                 new StoragePorts(files, disk, time.clock(), time.scheduler(), new SeededEntropy(1), tables, readers),
-                NodeOptions.storage(config, false),
+                NodeOptions.storage(config, config::conflicts, false),
                 RETENTION,
                 new StorageMeters(new SimpleMeterRegistry(), time.clock(), failure -> {}),
                 new ScanLimits(16, 64)));

@@ -50,7 +50,7 @@ class TombstoneGuardTest {
                 "limits.diskReserveBytes=0");
         Future<StorageService> opened = StorageService.open(
                 new StoragePorts(new FaultyDisk(), disk, time.clock(), time.scheduler(), new SeededEntropy(1)),
-                NodeOptions.storage(config, false),
+                NodeOptions.storage(config, config::conflicts, false),
                 RETENTION,
                 new StorageMeters(new SimpleMeterRegistry(), time.clock(), failure -> {}));
         settle();

@@ -21,10 +21,15 @@ class WitnessesTest {
             statuses.put(
                     "b",
                     new PurgeStatus(
-                            PurgeHorizon.NONE, ofB, Set.of(awaitedByB.split(" ", -1)), CleanupReports.NONE, false));
+                            PurgeHorizon.NONE,
+                            ofB,
+                            Set.of(awaitedByB.split(" ", -1)),
+                            CleanupReports.NONE,
+                            false,
+                            Set.of()));
         }
         if (ofC != null) {
-            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of(), CleanupReports.NONE, false));
+            statuses.put("c", new PurgeStatus(PurgeHorizon.NONE, ofC, Set.of(), CleanupReports.NONE, false, Set.of()));
         }
         return new Witnesses("a", List.of("a", "b", "c"), statuses);
     }

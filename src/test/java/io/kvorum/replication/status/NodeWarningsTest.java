@@ -39,6 +39,7 @@ class NodeWarningsTest {
                 staleFiles,
                 oldFiles,
                 null,
+                null,
                 null);
     }
 
@@ -136,6 +137,7 @@ class NodeWarningsTest {
                 null,
                 null,
                 bytes,
+                null,
                 null);
     }
 

@@ -46,6 +46,7 @@ class MoveCopyTest {
                         ? Future.failedFuture(new KvorumException(FailureCode.DISK_FULL, "The disk is full"))
                         : Future.succeededFuture(),
                 source -> Future.succeededFuture(),
+                node -> Future.succeededFuture(false),
                 null,
                 time.scheduler(),
                 new Backoff(100, 5_000, () -> 0),

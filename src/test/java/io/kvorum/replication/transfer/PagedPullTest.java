@@ -34,6 +34,7 @@ class PagedPullTest {
                 source,
                 records -> merge,
                 null,
+                node -> Future.succeededFuture(false),
                 null,
                 time.scheduler(),
                 new Backoff(100, 5_000, () -> 0),

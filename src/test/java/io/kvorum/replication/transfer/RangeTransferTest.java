@@ -83,6 +83,7 @@ class RangeTransferTest {
                             return merging;
                         },
                         source -> inheriting,
+                        node -> Future.succeededFuture(false),
                         () -> renewals++,
                         time.scheduler(),
                         new Backoff(100, 400, () -> 0),

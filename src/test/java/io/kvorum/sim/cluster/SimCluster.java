@@ -56,7 +56,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private static final int BRIEF = 700;
 
     private final SimSettings settings;
-    private final SimTime time = new SimTime();
+    private final SimTime time;
     private final Coverage coverage = new Coverage();
     private final SimNetwork network;
     private final History history;
@@ -87,6 +87,9 @@ public final class SimCluster implements SimWire.WireSpy {
     private BiConsumer<Wire.Call, Wire.Reply> replyListener = (call, reply) -> {};
     private long lastLossNanos = -1;
     private final Set<String> pagesAskedFor = new HashSet<>();
+    /** Another cluster that wrong addresses can reach; null if there is none. */
+    private SimCluster neighbour;
+
     private boolean isCalm;
     private Tuning tuning = Tuning.NONE;
     private long tickMillis = NodeTimers.DEFAULT.tickMillis();
@@ -117,6 +120,18 @@ public final class SimCluster implements SimWire.WireSpy {
             boolean moves,
             long seed,
             Consumer<String> log) {
+        this(settings, more, builds, moves, new SimTime(), seed, log);
+    }
+
+    private SimCluster(
+            SimSettings settings,
+            JsonObject more,
+            List<SimBuild> builds,
+            boolean moves,
+            SimTime time,
+            long seed,
+            Consumer<String> log) {
+        this.time = time;
         this.settings = settings;
         this.moves = moves ? new MoveHistory(this) : null;
         this.log = log;
@@ -139,6 +154,21 @@ public final class SimCluster implements SimWire.WireSpy {
             byAddress.put(SimSettings.address(node.id()), node);
         }
         bounds.watch();
+    }
+
+    /** Adds a cluster with the same name and node ids to the network. Its nodes still need addresses of their own. */
+    public SimCluster addNeighbour(long seed) {
+        List<SimBuild> builds = nodes.stream().map(SimNode::build).toList();
+        neighbour = new SimCluster(
+                settings,
+                new JsonObject(),
+                builds,
+                false,
+                time,
+                seed,
+                log == null ? null : line -> log.accept("neighbour " + line));
+        neighbour.neighbour = this;
+        return neighbour;
     }
 
     public SimSettings settings() {
@@ -283,7 +313,7 @@ public final class SimCluster implements SimWire.WireSpy {
 
     /** The node at the address, null where there is none. */
     public SimNode nodeAt(String address) {
-        return byAddress.get(address);
+        return byAddress.getOrDefault(address, neighbour == null ? null : neighbour.byAddress.get(address));
     }
 
     /** The nodes that hold the key by this member list, in preference order. */

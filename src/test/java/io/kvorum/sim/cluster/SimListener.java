@@ -170,7 +170,7 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
-    public void purgeEnded(long removed, Set<String> silent) {
+    public void purgeEnded(long removed, Set<String> silent, Set<String> down) {
         if (!silent.isEmpty()) {
             saw("purge held up");
         }

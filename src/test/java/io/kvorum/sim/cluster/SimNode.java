@@ -9,6 +9,7 @@ import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.settings.NodeOptions;
+import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.peer.Wire;
 import io.kvorum.sim.runtime.SimBus;
 import io.kvorum.sim.runtime.SimClock;
@@ -70,6 +71,7 @@ public final class SimNode {
     private boolean mustRefuse;
 
     private long lastPausedNanos = -1;
+    private Throwable startFailure;
 
     SimNode(SimCluster cluster, String id, SimBuild build, KvorumConfig config, Random random) {
         this.cluster = cluster;
@@ -191,8 +193,9 @@ public final class SimNode {
         List<SimFront> fronts = IntStream.rangeClosed(1, tuning.frontLoops())
                 .mapToObj(number -> new SimFront(id, number, cluster, incarnation, bus, random))
                 .toList();
+        ConflictSetting conflicts = new ConflictSetting(tuning.configured(build.configured(config)));
         process = new SimProcess(
-                tuning.configured(build.configured(config)),
+                conflicts,
                 loop,
                 bus,
                 fronts,
@@ -205,7 +208,7 @@ public final class SimNode {
                 listener);
         cluster.trace("start", id);
         process.start(
-                        storageSettings(salvageNext).with(engine),
+                        storageSettings(conflicts, salvageNext).with(engine),
                         new SimTables(disk, random)
                                 .withFaults(fault -> storeThread != null
                                         && extraDiskNanos > 0
@@ -219,6 +222,7 @@ public final class SimNode {
 
     private void started() {
         cluster.trace("up", id);
+        startFailure = null;
         if (mustRefuse && !salvageNext) {
             cluster.broken(new Violation(Promise.DAMAGE_IS_REPORTED, id + " started as if its files were whole"));
         }
@@ -228,13 +232,13 @@ public final class SimNode {
         salvageNext = false;
     }
 
-    private StorageSettings storageSettings(boolean salvage) {
-        StorageSettings usual = NodeOptions.storage(config, salvage);
+    private StorageSettings storageSettings(ConflictSetting conflicts, boolean salvage) {
+        StorageSettings usual = NodeOptions.storage(config, conflicts::policy, salvage);
         return new StorageSettings(
                 usual.nodeId(),
                 usual.clusterName(),
                 build.build(),
-                usual.policy(),
+                usual.conflicts(),
                 usual.fsync(),
                 usual.fsyncIntervalMillis(),
                 cluster.settings().segmentBytes(),
@@ -291,6 +295,7 @@ public final class SimNode {
         }
         cluster.log(() -> id + ": does not start, " + failure);
         cluster.trace("refused to start", id);
+        startFailure = failure;
         boolean corrupt =
                 failure instanceof StorageException refusal && refusal.kind() == StorageException.Kind.CORRUPT;
         kill();
@@ -350,6 +355,11 @@ public final class SimNode {
                 && !process.isReceiving()
                 && process.voting() != null
                 && process.voting().state().equals(VotingStatus.READY);
+    }
+
+    /** Why the latest start failed; null if the node has been up since. */
+    public Throwable startFailure() {
+        return startFailure;
     }
 
     public boolean wasStarted() {

@@ -22,6 +22,7 @@ import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.node.startup.Discovery;
 import io.kvorum.node.startup.PeerStartupWait;
+import io.kvorum.node.state.ConflictSetting;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StartingFiles;
 import io.kvorum.node.state.StateDirectory;
@@ -41,8 +42,10 @@ import io.kvorum.storage.StoragePorts;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.SimTables;
+import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +57,7 @@ public final class SimProcess {
     private static final long REQUEST_GRACE_MILLIS = 250;
 
     private final KvorumConfig config;
+    private final ConflictSetting conflicts;
     private final String address;
     private final SimLoop loop;
     private final SimBus bus;
@@ -79,7 +83,7 @@ public final class SimProcess {
     private CoordinatorService coordinator;
 
     SimProcess(
-            KvorumConfig config,
+            ConflictSetting conflicts,
             SimLoop loop,
             SimBus bus,
             List<SimFront> fronts,
@@ -90,7 +94,8 @@ public final class SimProcess {
             Entropy entropy,
             Disk disk,
             SimListener listener) {
-        this.config = config;
+        this.conflicts = conflicts;
+        this.config = conflicts.config();
         this.address = config.http().advertisedAddress(config.http().port());
         this.loop = loop;
         this.bus = bus;
@@ -110,7 +115,7 @@ public final class SimProcess {
         this.view = new NodeView(config.node().id());
         this.calls = new InternalCalls(
                 busOfAnyServer(),
-                config,
+                conflicts::config,
                 clock,
                 view.readGate(),
                 view::topology,
@@ -142,6 +147,11 @@ public final class SimProcess {
                 ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop)
                 : new StoragePorts(
                         disk, thread.disk(), ports.clock(), thread, ports.entropy(), tables, thread.readers());
+        try {
+            conflicts.read(new StateDirectory(disk, clock, false));
+        } catch (IOException e) {
+            return Future.failedFuture(e);
+        }
         return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener, tuning.scans())
                 .compose(opened -> {
                     storage = opened;
@@ -168,7 +178,7 @@ public final class SimProcess {
         loop.run(
                 () -> {
                     StateDirectory directory = new StateDirectory(disk, clock, false);
-                    return StoredState.read(directory, ports.entropy(), config, address, storage);
+                    return StoredState.read(directory, ports.entropy(), conflicts, address, storage);
                 },
                 known -> {
                     stored = known;
@@ -205,9 +215,14 @@ public final class SimProcess {
         loop.run(() -> StartingFiles.read(stored, start, config), read::complete, read::fail);
         return read.future().compose(starting -> {
             coordinator = new CoordinatorService(
-                    config, starting, address, view, ports, new CoordinatorService.Listeners(listener, listener));
+                    conflicts.config(),
+                    starting,
+                    address,
+                    view,
+                    ports,
+                    new CoordinatorService.Listeners(listener, listener));
             coordinator.clusterHandlers().on(StatusMessages.GetStatus.class, get -> status());
-            fronts.forEach(front -> front.begin(config, coordinator, view, ports, listener));
+            fronts.forEach(front -> front.begin(conflicts.config(), coordinator, view, ports, listener));
             return coordinator.start(timers);
         });
     }
@@ -237,6 +252,10 @@ public final class SimProcess {
                         .onComplete(taken -> snapshotEvery(millis));
             }
         });
+    }
+
+    public ConflictPolicy conflicts() {
+        return conflicts.policy();
     }
 
     public boolean isUp() {

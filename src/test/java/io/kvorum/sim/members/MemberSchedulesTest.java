@@ -332,6 +332,10 @@ class MemberSchedulesTest {
             List.of(3, 4).forEach(other -> script.join(1, other));
             List.of(1, 2).forEach(other -> script.join(3, other));
             script.drop("");
+            script.until("one member list", () -> IntStream.of(2, 3, 4).allMatch(at -> script.node(at)
+                    .process()
+                    .topology()
+                    .equals(script.node(1).process().topology())));
             assertValueStandsAmong(1, 2, 3, 4);
         }
     }

@@ -302,7 +302,7 @@ class StorageEngineTest {
                 "node1",
                 "kvorum",
                 Build.running("0.1.0"),
-                ConflictPolicy.SIBLINGS,
+                () -> ConflictPolicy.SIBLINGS,
                 base.fsync(),
                 100,
                 base.segmentBytes(),

@@ -32,7 +32,7 @@ class RaisedDirectoryTest {
             TODAY.nodeId(),
             TODAY.clusterName(),
             new Build("0.1.0", Level.RELEASED),
-            TODAY.policy(),
+            TODAY.conflicts(),
             TODAY.fsync(),
             TODAY.fsyncIntervalMillis(),
             TODAY.segmentBytes(),

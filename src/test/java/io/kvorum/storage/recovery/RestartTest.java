@@ -43,7 +43,7 @@ class RestartTest {
                 node,
                 cluster,
                 Build.running("0.1.0"),
-                ConflictPolicy.LWW,
+                () -> ConflictPolicy.LWW,
                 FsyncPolicy.ALWAYS,
                 100,
                 1 << 20,

@@ -1,0 +1,31 @@
+package io.kvorum.cluster;
+
+/**
+ * What another node says about itself in a call or a response. Whatever it leaves out is null.
+ *
+ * @param address where that node can be probed
+ * @param clusterId null before the node has one, and from versions before 0.7.0
+ * @param digest the digest of its member list
+ * @param knows the incarnation that it remembers of this node
+ */
+public record PeerIdentity(
+        String node, String address, String clusterId, String digest, String incarnation, String knows) {
+
+    /**
+     * Whether the other node may belong to another cluster, so that nothing may be taken from it before a check. A
+     * process that this node has heard before has passed that check.
+     */
+    public boolean needsCheck(Topology own, Incarnations incarnations) {
+        if (node == null
+                || address == null
+                || digest == null
+                || digest.equals(own.digest())
+                || Incarnation.isSameStart(incarnation, incarnations.knownText(node))) {
+            return false;
+        }
+        // Older versions remember any node that calls them, so their memory proves nothing.
+        return clusterId == null
+                ? ClusterId.of(own).isPresent() || ClusterId.isNewlyFounded(own)
+                : ClusterId.mayDiffer(own, clusterId) && !incarnations.isOwn(knows);
+    }
+}

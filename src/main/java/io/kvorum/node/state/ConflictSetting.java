@@ -1,0 +1,68 @@
+package io.kvorum.node.state;
+
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.version.ConflictPolicy;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The value of {@code conflicts} that is in force: the configured one, or else what the data directory records, or else
+ * what an empty node adopts from its cluster. It is final before the node takes its first record. Readable from any
+ * thread.
+ */
+public final class ConflictSetting {
+    private static final Logger LOG = LoggerFactory.getLogger(ConflictSetting.class);
+
+    private volatile KvorumConfig config;
+
+    public ConflictSetting(KvorumConfig configured) {
+        this.config = configured;
+    }
+
+    /** The configuration with the policy in force. */
+    public KvorumConfig config() {
+        return config;
+    }
+
+    public ConflictPolicy policy() {
+        return config.conflicts();
+    }
+
+    /** Applies what the directory records. Call this before recovery, which merges records by the policy. Blocks. */
+    public void read(StateDirectory directory) throws IOException {
+        if (!directory.exists(StateFile.SIBLINGS)) {
+            return;
+        }
+        if (!config.isConflictsGiven()) {
+            config = config.withDefaultConflicts(ConflictPolicy.SIBLINGS);
+            LOG.info("Using conflicts=siblings, which the data directory records");
+        } else if (policy() == ConflictPolicy.LWW) {
+            LOG.warn(
+                    "conflicts has changed from siblings to lww, so only the latest of each key's values will be kept");
+        }
+    }
+
+    /** Takes the policy of the cluster, unless one is configured. Call this only while the node has no records. */
+    public void adopt(ConflictPolicy ofCluster) {
+        if (!config.isConflictsGiven() && policy() != ofCluster) {
+            config = config.withDefaultConflicts(ofCluster);
+            LOG.info("Using conflicts={}, like the other members", ofCluster.configName());
+        }
+    }
+
+    /** Records the policy in force. A node with a full disk still starts if its configuration names the policy. Blocks. */
+    void save(StateDirectory directory) throws IOException {
+        boolean hasSiblings = policy() == ConflictPolicy.SIBLINGS;
+        if (hasSiblings == directory.exists(StateFile.SIBLINGS)) {
+            return;
+        }
+        if (!hasSiblings) {
+            directory.deleteDurably(StateFile.SIBLINGS);
+        } else if (config.isConflictsGiven()) {
+            directory.tryWrite(StateFile.SIBLINGS, policy());
+        } else {
+            directory.write(StateFile.SIBLINGS, policy());
+        }
+    }
+}
