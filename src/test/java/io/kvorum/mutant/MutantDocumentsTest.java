@@ -57,6 +57,7 @@ class MutantDocumentsTest {
                                 && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
                                 && !TaskMutants.ALL.contains(mutant)
+                                && !MistakeMutants.ALL.contains(mutant)
                                 && !RestoreMutants.ALL.contains(mutant)
                                 && !RetryMutants.ALL.contains(mutant)
                                 && !PurgeMutants.ALL.contains(mutant))
@@ -66,6 +67,7 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("backups.md"), BackupMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
         requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
+        requireTable(FOLDER.resolve("mistakes.md"), MistakeMutants.ALL);
         requireTable(FOLDER.resolve("restores.md"), RestoreMutants.ALL);
         requireTable(FOLDER.resolve("retries.md"), RetryMutants.ALL);
         requireTable(FOLDER.resolve("purges.md"), PurgeMutants.ALL);

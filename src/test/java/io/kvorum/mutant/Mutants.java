@@ -11,6 +11,7 @@ final class Mutants {
                     VersionMutants.ALL,
                     QuorumMutants.ALL,
                     MemberMutants.ALL,
+                    MistakeMutants.ALL,
                     RepairMutants.ALL,
                     PurgeMutants.ALL,
                     TaskMutants.ALL,

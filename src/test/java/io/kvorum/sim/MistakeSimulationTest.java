@@ -1,0 +1,46 @@
+package io.kvorum.sim;
+
+import io.kvorum.check.History;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.mistakes.CarelessOperator;
+import io.kvorum.sim.runtime.SimTime;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Simulated clusters with a {@link CarelessOperator}. {@link SeedTest} has the properties of {@code mistakes}. */
+class MistakeSimulationTest {
+    private static final int SEEDS_OF_A_PROOF = 15;
+
+    @Test
+    @Tag("seeds")
+    void no_ordinary_mistake_loses_a_write_or_brings_a_deleted_or_foreign_key() {
+        new SeedTest("mistakes", MistakeSimulationTest.class, 1, MistakeSimulationTest::run).run(run -> {
+            if (run.seeds() >= SEEDS_OF_A_PROOF) {
+                run.coverage()
+                        .requireAll(
+                                "wrong address joined",
+                                "wrong address refused",
+                                "wrong seed",
+                                "address reused",
+                                "conflicts forgotten",
+                                "removed node booted",
+                                "command repeated",
+                                "values set aside");
+            }
+        });
+    }
+
+    private static Simulation.Report run(long seed, Tuning tuning, Consumer<String> log) {
+        CarelessOperator operator = new CarelessOperator(seed, tuning, log);
+        History.Counts counts = operator.run();
+        SimTime time = operator.cluster().time();
+        return new Simulation.Report(
+                seed,
+                time.traceHash(),
+                time.nowNanos(),
+                time.happened(),
+                counts,
+                operator.cluster().coverage());
+    }
+}

@@ -1,0 +1,184 @@
+package io.kvorum.sim.mistakes;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.check.History;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.Topology;
+import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.ETags;
+import io.kvorum.request.ReadRequest;
+import io.kvorum.request.RequestFields;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Value;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * The application of one {@link Site}, which judges what it reads. It writes each key once, with siblings if the cluster
+ * keeps them, and may delete it later. Both sites use the same keys, and put their name into each value.
+ */
+final class Application {
+    private static final long MILLI = 1_000_000;
+    private static final int KEYS_PER_FILL = 16;
+    private static final int MAX_PAUSE_MILLIS = 1_500;
+    private static final int MAX_ATTEMPTS = 20;
+
+    private final String name;
+    private final SimCluster cluster;
+    private final Random random;
+    private final List<Key> keys = new ArrayList<>();
+    private int writes;
+    private int acknowledged;
+    private int reads;
+    private int answered;
+
+    /** What must be true of a key. */
+    private static final class Key {
+        private final String name;
+        private final Set<String> acknowledged = new TreeSet<>();
+        private boolean mayBeDeleted;
+        private boolean isDeleted;
+
+        /** Whether every write of the key has been acknowledged, so that none can arrive after a delete. */
+        private boolean isComplete;
+
+        Key(String name) {
+            this.name = name;
+        }
+    }
+
+    Application(String name, SimCluster cluster, Random random) {
+        this.name = name;
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    History.Counts counts() {
+        return new History.Counts(writes, acknowledged, reads, answered);
+    }
+
+    /** Reads and writes from now on, whatever the operator does. */
+    void workInBackground() {
+        cluster.time().after(random.nextInt(MAX_PAUSE_MILLIS) * MILLI, () -> {
+            if (random.nextInt(8) == 0) {
+                create();
+            } else {
+                read(keys.get(random.nextInt(keys.size())), RequestOptions.NONE);
+            }
+            workInBackground();
+        });
+    }
+
+    void fill() {
+        for (int i = 0; i < KEYS_PER_FILL; i++) {
+            insist(this::create);
+        }
+    }
+
+    private Future<?> create() {
+        Key key = new Key("key" + keys.size());
+        keys.add(key);
+        boolean hasSiblings = cluster.settings().policy() == ConflictPolicy.SIBLINGS;
+        RequestOptions options = !hasSiblings && random.nextInt(4) == 0
+                ? RequestOptions.NONE.with(RequestFields.IF_NONE_MATCH, ETags.ANY)
+                : RequestOptions.NONE;
+        Future<?> first = put(key, name + " first", options);
+        Future<?> all = hasSiblings ? first.compose(done -> put(key, name + " second", options)) : first;
+        return all.onSuccess(done -> key.isComplete = true);
+    }
+
+    private Future<?> put(Key key, String value, RequestOptions options) {
+        return write(key, Value.text(value), options).onSuccess(done -> key.acknowledged.add(value));
+    }
+
+    private Future<?> write(Key key, Value valueOrNull, RequestOptions options) {
+        writes++;
+        return ask(new CoordinatorMessages.Write(new WriteRequest(key.name, valueOrNull, options, deadline(), false)))
+                .onSuccess(done -> acknowledged++);
+    }
+
+    /** Deletes about half of the keys, and returns them. */
+    List<String> deleteSome() {
+        List<Key> chosen = keys.stream()
+                .filter(key -> key.isComplete && !key.isDeleted && random.nextBoolean())
+                .toList();
+        for (Key key : chosen) {
+            key.mayBeDeleted = true;
+            insist(() -> write(key, null, RequestOptions.NONE));
+            key.isDeleted = true;
+        }
+        return chosen.stream().map(key -> key.name).toList();
+    }
+
+    /** Judges every key by a read of all its replicas, and requires that new keys can be written. */
+    void verify() {
+        RequestOptions ofAll = RequestOptions.NONE.with(RequestFields.R, QuorumLevel.ALL);
+        List.copyOf(keys).forEach(key -> insist(() -> read(key, ofAll)));
+        insist(this::create);
+        cluster.history().verify();
+    }
+
+    private Future<?> read(Key key, RequestOptions options) {
+        reads++;
+        Set<String> written = Set.copyOf(key.acknowledged);
+        boolean wasDeleted = key.isDeleted;
+        return ask(new CoordinatorMessages.Read(new ReadRequest(key.name, options, deadline())))
+                .onSuccess(answer -> {
+                    answered++;
+                    List<String> values = answer.versioned().values().stream()
+                            .map(one -> one.value().asText())
+                            .toList();
+                    String found = name + " read " + values + " under " + key.name;
+                    if (values.stream().anyMatch(value -> !value.startsWith(name))) {
+                        cluster.broken(new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, found));
+                    } else if (wasDeleted && !values.isEmpty()) {
+                        cluster.broken(new Violation(Promise.NO_DELETE_UNDONE, found));
+                    } else if (!key.mayBeDeleted && !values.containsAll(written)) {
+                        cluster.broken(new Violation(Promise.NO_ACKNOWLEDGED_WRITE_LOST, found));
+                    }
+                });
+    }
+
+    /** Calls any node that the first machine takes for a member, or any that runs while that machine is down. */
+    private <A> Future<A> ask(BusMessage<A> message) {
+        SimNode first = cluster.nodes().get(0);
+        Topology list = first.isUp() ? first.process().topology() : null;
+        List<SimNode> up = cluster.nodes().stream()
+                .filter(node -> node.isUp() && (list == null || list.isMember(node.id())))
+                .toList();
+        return up.isEmpty()
+                ? Future.failedFuture("No node is up")
+                : up.get(random.nextInt(up.size())).process().request(message, SimSettings.TIMEOUT_MILLIS);
+    }
+
+    private long deadline() {
+        return cluster.time().nowNanos() + SimSettings.TIMEOUT_MILLIS * MILLI;
+    }
+
+    /** Repeats a call for a few seconds, as a client does. */
+    private void insist(Supplier<Future<?>> call) {
+        for (int attempt = 1; ; attempt++) {
+            Future<?> answer = call.get();
+            cluster.time().runUntil(answer::isComplete, 2 * SimSettings.TIMEOUT_MILLIS * MILLI);
+            if (answer.succeeded()) {
+                return;
+            }
+            if (attempt == MAX_ATTEMPTS) {
+                throw new Violation(Promise.SERVES_AGAIN, name + " keeps failing: " + answer.cause(), answer.cause());
+            }
+            cluster.time().run(250 * MILLI);
+        }
+    }
+}

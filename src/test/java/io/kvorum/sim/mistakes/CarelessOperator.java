@@ -1,0 +1,196 @@
+package io.kvorum.sim.mistakes;
+
+import io.kvorum.check.History;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.version.ConflictPolicy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Runs two clusters with equal names and node ids under load, and makes a few ordinary mistakes with them. Each mistake
+ * is noticed and undone before the next. Neither application may lose a write, or see a deleted or a foreign key.
+ */
+public final class CarelessOperator {
+    private static final int FOUNDERS = 3;
+    private static final int MISTAKES = 4;
+    private static final int UNDO_SECONDS = 15;
+    private static final int RECOVERY_SECONDS = 120;
+
+    private final Random random;
+    private final Site production;
+    private int nextUnusedNumber = Site.MACHINES + 1;
+
+    public CarelessOperator(long seed, Tuning tuning, Consumer<String> log) {
+        // Neighbouring seeds begin with similar numbers.
+        random = new Random(new Random(seed).nextLong());
+        production = Site.create(
+                FOUNDERS, FOUNDERS, oneOf(List.of(ConflictPolicy.values())), seed, tuning.withAmpleMemory(), log);
+    }
+
+    public SimCluster cluster() {
+        return production.cluster;
+    }
+
+    /** Makes the mistakes, and counts the calls of the first cluster's application. */
+    public History.Counts run() {
+        List<Site> sites = List.of(production.found(), production.neighbour().found());
+        sites.forEach(site -> site.application.workInBackground());
+        List<Consumer<Site>> mistakes = List.of(
+                this::joinWrongAddress,
+                this::configureWrongAddress,
+                this::reuseAddress,
+                this::forgetConflicts,
+                this::bootRemovedNodes);
+        for (int made = 0; made < MISTAKES; made++) {
+            oneOf(mistakes).accept(oneOf(sites));
+            sites.forEach(site -> site.awaitRest(RECOVERY_SECONDS));
+            sites.forEach(site -> site.application.verify());
+            if (ClusterId.of(production.list(1))
+                    .equals(ClusterId.of(production.neighbour().list(1)))) {
+                throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The two clusters have merged");
+            }
+        }
+        return production.application.counts();
+    }
+
+    /** Adds one or two members at the other cluster's addresses, where a node may run, start later or never start. */
+    private void joinWrongAddress(Site site) {
+        Site other = site.neighbour();
+        List<Integer> added = new ArrayList<>();
+        for (int typos = 1 + random.nextInt(2); typos > 0; typos--) {
+            int target = 2 + random.nextInt(Site.MACHINES - 1);
+            boolean startsLater = other.node(target).isRunning() && random.nextBoolean();
+            int id = site.node(target).wasStarted() ? nextUnusedNumber++ : target;
+            if (startsLater) {
+                other.kill(target);
+            }
+            onceOrTwice(() -> {
+                boolean isAdded =
+                        site.join(anyFounder(), id, other.address(target)).succeeded();
+                note(isAdded ? "wrong address joined" : "wrong address refused");
+            });
+            added.add(id);
+            if (startsLater) {
+                other.node(target).start();
+            }
+            beDistracted();
+        }
+        added.forEach(id -> onceOrTwice(() -> site.leave(anyFounder(), id, true)));
+        site.awaitRest(UNDO_SECONDS);
+    }
+
+    /** Restarts a member, which may have lost its disk, with an address of the other cluster among its seeds. */
+    private void configureWrongAddress(Site site) {
+        note("wrong seed");
+        int number = anyFounder();
+        int peer = number % FOUNDERS + 1;
+        String wrong = site.neighbour().address(random.nextBoolean() ? peer : anyFounder());
+        String peers = "cluster.peers=" + site.peersOf(number).replace(site.address(peer), wrong);
+        site.kill(number);
+        if (random.nextInt(4) == 0) {
+            site.node(number).wipe();
+            site.boot(number, peers);
+        } else {
+            site.boot(number, random.nextBoolean() ? peers : "cluster.join=" + wrong);
+            site.within(UNDO_SECONDS, "a member to start with a wrong seed", site.node(number)::isUp);
+        }
+        beDistracted();
+        site.boot(number);
+    }
+
+    /** A node of the other cluster gets the address of a member that is down. */
+    private void reuseAddress(Site site) {
+        note("address reused");
+        int number = anyFounder();
+        int successor = random.nextBoolean() ? number : anyFounder();
+        site.kill(number);
+        site.cluster.changeAddress(site.node(number), "unplugged:7000");
+        site.neighbour().boot(successor, "http.advertised=" + site.address(number));
+        beDistracted();
+        site.neighbour().boot(successor);
+        site.boot(number);
+    }
+
+    /** Starts a newcomer, a member or a member's replacement without the setting. A newcomer may first get it wrong. */
+    private void forgetConflicts(Site site) {
+        note("conflicts forgotten");
+        int number = 1 + random.nextInt(Site.MACHINES);
+        boolean isMember = site.members().contains(number);
+        site.kill(number);
+        if (isMember && random.nextBoolean()) {
+            site.node(number).wipe();
+        } else if (!isMember && random.nextBoolean()) {
+            boolean hasSiblings = site.cluster.settings().policy() == ConflictPolicy.SIBLINGS;
+            site.refusedBoot(number, hasSiblings ? "conflicts=lww" : "conflicts=siblings");
+            note("newcomer refused");
+        }
+        site.configure(number, "conflicts");
+        site.start(number);
+    }
+
+    /** Removes one or two nodes, purges keys that they hold, and lets them return with their files. */
+    private void bootRemovedNodes(Site site) {
+        int[] numbers = random.nextInt(3) == 0 ? new int[] {4, 5} : new int[] {4};
+        site.start(numbers);
+        site.application.fill();
+        for (int number : numbers) {
+            if (random.nextInt(6) == 0) {
+                note("dead node removed");
+                site.kill(number);
+            }
+            site.remove(number);
+            if (random.nextInt(3) > 0) {
+                site.kill(number);
+            }
+        }
+        site.deleteAndPurge();
+        if (numbers.length == 1 && random.nextBoolean()) {
+            note("removed node added again");
+            onceOrTwice(() -> site.join(anyFounder(), 4, site.address(4)));
+            site.node(4).start();
+        } else {
+            note("removed node booted");
+            if (random.nextInt(4) == 0) {
+                site.refusedBoot(4, "cluster.join=" + site.neighbour().address(anyFounder()));
+            }
+            Arrays.stream(numbers).forEach(number -> site.boot(number, "cluster.join=" + site.address(anyFounder())));
+        }
+        if (random.nextBoolean()) {
+            site.pass(random.nextInt(1 << random.nextInt(10)));
+            site.boot(4);
+        }
+        site.start(numbers);
+    }
+
+    private void onceOrTwice(Runnable command) {
+        command.run();
+        if (random.nextInt(3) == 0) {
+            note("command repeated");
+            command.run();
+        }
+    }
+
+    private void beDistracted() {
+        production.pass(random.nextInt(8_000));
+    }
+
+    private void note(String mistake) {
+        cluster().coverage().count(mistake);
+        cluster().log(() -> "operator: " + mistake);
+    }
+
+    private int anyFounder() {
+        return 1 + random.nextInt(FOUNDERS);
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,90 @@
+package io.kvorum.sim.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.version.ConflictPolicy;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A cluster keeps siblings, and its operator forgets to say so. */
+class ConflictsSchedulesTest {
+    private final Site site = Site.running(3, 3, ConflictPolicy.SIBLINGS);
+
+    @Test
+    void newcomer_adopts_the_policy_and_all_keep_it_through_a_loss_of_power() {
+        site.configure(4, "conflicts");
+        site.start(4);
+        site.application.verify();
+
+        site.kill(1, 2, 3, 4);
+        List.of(1, 2, 3).forEach(number -> site.configure(number, "conflicts"));
+        site.start(1, 2, 3, 4);
+        site.application.verify();
+    }
+
+    @Test
+    void founders_adopt_the_policy_that_one_of_them_names() {
+        Site other = site.neighbour();
+        other.configure(1, "conflicts");
+        other.configure(3, "conflicts");
+
+        other.found().application.verify();
+    }
+
+    @Test
+    void newcomer_with_the_other_policy_is_refused_also_if_it_was_added_while_stopped() {
+        assertThat(site.refusedBoot(4, "conflicts=lww"))
+                .contains("node4 has conflicts=lww", "--set conflicts=siblings");
+        assertThat(site.list(1).lastKnown("node4")).isEmpty();
+
+        site.join(1, 4, site.address(4));
+        assertThat(site.refusedBoot(4, "conflicts=lww")).contains("--set conflicts=siblings");
+    }
+
+    @Test
+    void lone_node_with_the_other_policy_gets_no_keys_until_it_asks_to_join() {
+        site.boot(4, "cluster.join", "conflicts");
+        site.pass(2_000);
+        assertThat(site.join(1, 4, site.address(4)).cause()).hasMessageContaining("--set conflicts=siblings");
+
+        site.kill(4);
+        site.join(1, 4, site.address(4));
+        site.node(4).start();
+        site.pass(5_000);
+        assertThat(site.list(4).memberIds()).containsExactly("node4");
+
+        site.boot(4, "conflicts");
+        site.start(4);
+        site.application.verify();
+    }
+
+    @Test
+    void nodes_that_start_over_without_the_setting_do_not_drop_the_siblings_of_their_survivor() {
+        site.pass(1_000);
+        site.kill(1, 2, 3);
+        for (int number : List.of(2, 3)) {
+            site.node(number).wipe();
+            site.boot(number, "conflicts");
+        }
+        site.pass(10_000);
+        site.boot(1, "conflicts");
+        site.pass(20_000);
+
+        site.boot(2);
+        site.boot(3);
+        site.awaitRest(30);
+        site.application.verify();
+    }
+
+    @Test
+    void members_change_the_policy_by_a_rolling_restart_and_then_keep_the_new_one() {
+        for (int number : List.of(1, 2, 3)) {
+            site.boot(number, "conflicts=lww");
+            site.start(number);
+        }
+        site.boot(1, "conflicts");
+        site.start(1);
+
+        assertThat(site.node(1).process().conflicts()).isEqualTo(ConflictPolicy.LWW);
+    }
+}

@@ -1,0 +1,119 @@
+package io.kvorum.sim.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteRequest;
+import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Value;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A removed node returns with its files, after the others have deleted and purged keys that it holds. */
+class RejoinSchedulesTest {
+    private Site site;
+
+    private void startWith(int founders, int n, int... joiners) {
+        site = Site.running(founders, n, ConflictPolicy.LWW);
+        site.start(joiners);
+        site.application.fill();
+    }
+
+    private void assertOnlyDeletedKeysAreGone(int... returning) {
+        site.start(returning);
+        site.application.verify();
+        assertThat(site.cluster.coverage().times("values set aside")).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,3", "1,1", "2,1"})
+    void machine_boots_unchanged(int founders, int n) {
+        startWith(founders, n, 4);
+        site.remove(4);
+        site.kill(4);
+        site.deleteAndPurge();
+
+        assertOnlyDeletedKeysAreGone(4);
+    }
+
+    @Test
+    void node_that_has_kept_running_since_its_first_start_is_added_again() {
+        startWith(3, 3, 4);
+        site.remove(4);
+        site.deleteAndPurge();
+        site.join(1, 4, site.address(4));
+
+        assertOnlyDeletedKeysAreGone(4);
+    }
+
+    @Test
+    void node_that_never_heard_of_its_removal_is_added_again_and_crashes_during_the_check() {
+        startWith(3, 3, 4);
+        site.kill(4);
+        site.remove(4);
+        site.deleteAndPurge();
+        site.join(1, 4, site.address(4));
+        site.cluster
+                .network()
+                .holdBy((from, call, send) ->
+                        from.equals("node4") && call.path().endsWith("/fetch"));
+        site.boot(4);
+        site.pass(3_000);
+        site.kill(4);
+        site.cluster.network().holdBy((from, call, send) -> false);
+
+        assertOnlyDeletedKeysAreGone(4);
+    }
+
+    @Test
+    void two_machines_boot_together_with_different_seeds() {
+        startWith(3, 3, 4, 5);
+        site.remove(4);
+        site.remove(5);
+        site.kill(4, 5);
+        site.deleteAndPurge();
+        site.configure(5, "cluster.join=" + site.address(2));
+
+        assertOnlyDeletedKeysAreGone(4, 5);
+    }
+
+    @Test
+    void only_copies_stay_if_their_node_was_removed_before_it_could_hand_them_over() {
+        startWith(2, 1, 4);
+        site.deleteAndPurge();
+        site.cluster
+                .network()
+                .holdBy((from, call, send) ->
+                        call.address().equals(site.address(4)) && call.path().endsWith("/transfer"));
+        site.leave(1, 4, true);
+        site.pass(3_000);
+        site.boot(4);
+        site.start(4);
+
+        site.application.verify();
+    }
+
+    @Test
+    void lone_node_keeps_its_own_keys_although_the_cluster_has_purged_since_they_were_written() {
+        startWith(3, 3);
+        site.boot(4, "cluster.join", "quorum.w=1");
+        site.pass(2_000);
+        long deadline = site.cluster.time().nowNanos() + 1_000_000_000L;
+        site.node(4)
+                .process()
+                .request(
+                        new CoordinatorMessages.Write(
+                                new WriteRequest("own", Value.text("kept"), RequestOptions.NONE, deadline, false)),
+                        1_000);
+        site.pass(1_000);
+        site.deleteAndPurge();
+        site.boot(4);
+        site.start(4);
+        site.pass(30_000);
+
+        assertThat(site.cluster.running())
+                .anyMatch(node -> !node.state("own").values().isEmpty());
+    }
+}

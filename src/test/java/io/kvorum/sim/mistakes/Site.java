@@ -1,0 +1,261 @@
+package io.kvorum.sim.mistakes;
+
+import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.RepairMode;
+import io.kvorum.sim.cluster.SimBuild;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.version.ConflictPolicy;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One of two simulated clusters with equal names and node ids, as its operator handles it. Nodes go by their numbers. */
+final class Site {
+    static final int MACHINES = 5;
+
+    private static final long MILLI = 1_000_000;
+    private static final int PATIENCE_SECONDS = 120;
+
+    final SimCluster cluster;
+    final Application application;
+    private final String name;
+    private Site neighbour;
+
+    private Site(String name, SimCluster cluster, Tuning tuning, long seed) {
+        this.name = name;
+        this.cluster = cluster;
+        this.application = new Application(name, cluster, new Random(seed));
+        cluster.tune(tuning);
+        for (int number = 1; number <= MACHINES; number++) {
+            configure(number);
+        }
+    }
+
+    /** A site and its {@link #neighbour}, whose nodes have not been started. Both purge within about a minute. */
+    static Site create(int founders, int n, ConflictPolicy policy, long seed, Tuning tuning, Consumer<String> log) {
+        SimSettings settings = new SimSettings(
+                founders,
+                MACHINES - founders,
+                QuorumSpec.majoritiesOf(n),
+                policy,
+                RepairMode.ASYNC,
+                8,
+                100_000,
+                64,
+                1_000,
+                8,
+                30_000,
+                500,
+                1,
+                0,
+                0,
+                0,
+                SimSettings.SHORT_KEEP_SECONDS,
+                0);
+        SimCluster cluster = new SimCluster(settings, Collections.nCopies(MACHINES, SimBuild.TODAY), seed, log);
+        Site site = new Site("production", cluster, tuning, seed);
+        site.neighbour = new Site("staging", cluster.addNeighbour(~seed), tuning, ~seed);
+        site.neighbour.neighbour = site;
+        return site;
+    }
+
+    /** The same with nothing at random, and with the founders of the first site serving a few keys. */
+    static Site running(int founders, int n, ConflictPolicy policy) {
+        return create(
+                        founders,
+                        n,
+                        policy,
+                        1,
+                        Tuning.NONE,
+                        Boolean.getBoolean("script.log") ? System.out::println : null)
+                .found();
+    }
+
+    /** Starts the founders, and writes a few keys. */
+    Site found() {
+        start(IntStream.rangeClosed(1, cluster.settings().nodes()).toArray());
+        application.fill();
+        return this;
+    }
+
+    Site neighbour() {
+        return neighbour;
+    }
+
+    SimNode node(int number) {
+        return cluster.nodes().get(number - 1);
+    }
+
+    String address(int number) {
+        return name + number + ":7000";
+    }
+
+    /**
+     * Gives the node its usual settings from its next start on: founders name each other, and the rest join the first.
+     *
+     * @param changes each {@code path=value}, or only the path of a setting to leave out
+     */
+    void configure(int number, String... changes) {
+        Map<String, String> flags = new TreeMap<>();
+        cluster.settings().config(number - 1).forEach(section -> {
+            if (section.getValue() instanceof JsonObject settings) {
+                settings.forEach(one -> flags.put(
+                        section.getKey() + "." + one.getKey(), one.getValue().toString()));
+            } else {
+                flags.put(section.getKey(), section.getValue().toString());
+            }
+        });
+        flags.keySet().removeAll(List.of("cluster.peers", "cluster.join"));
+        flags.put("http.advertised", address(number));
+        if (Arrays.stream(changes)
+                .noneMatch(change -> change.startsWith("cluster.peers") || change.startsWith("cluster.join"))) {
+            boolean isFounder = number <= cluster.settings().nodes();
+            flags.put(isFounder ? "cluster.peers" : "cluster.join", isFounder ? peersOf(number) : address(1));
+        }
+        for (String change : changes) {
+            String[] parts = change.split("=", 2);
+            flags.compute(parts[0], (path, usual) -> parts.length == 1 ? null : parts[1]);
+        }
+        node(number).configure(ConfigLoader.load(Optional.empty(), Map.of(), flags));
+        cluster.changeAddress(node(number), flags.get("http.advertised"));
+    }
+
+    /** The usual {@code cluster.peers} of a founder. */
+    String peersOf(int number) {
+        return IntStream.rangeClosed(1, cluster.settings().nodes())
+                .filter(peer -> peer != number)
+                .mapToObj(peer -> node(peer).id() + "=" + address(peer))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Starts the nodes, and waits until they are members and the cluster is at rest. */
+    void start(int... numbers) {
+        Arrays.stream(numbers).forEach(number -> node(number).start());
+        within(
+                PATIENCE_SECONDS,
+                "the start of " + Arrays.toString(numbers),
+                () -> Arrays.stream(numbers).allMatch(number -> members().contains(number)) && isAtRest());
+    }
+
+    void kill(int... numbers) {
+        for (int number : numbers) {
+            node(number).leaveDown();
+            node(number).losePower();
+        }
+    }
+
+    /** Starts the node anew with these changes to its usual settings, and does not wait. */
+    void boot(int number, String... changes) {
+        kill(number);
+        configure(number, changes);
+        node(number).start();
+    }
+
+    /** Boots a node that must exit, and returns its reason. */
+    String refusedBoot(int number, String... changes) {
+        boot(number, changes);
+        within(30, "the refusal of node" + number, () -> !node(number).isRunning());
+        kill(number);
+        return node(number).startFailure().getMessage();
+    }
+
+    /** The members, as the first node knows them. */
+    List<Integer> members() {
+        return IntStream.rangeClosed(1, MACHINES)
+                .filter(number -> list(1).isMember(node(number).id()))
+                .boxed()
+                .toList();
+    }
+
+    Topology list(int at) {
+        return node(at).isUp() && node(at).process().topology() != null
+                ? node(at).process().topology()
+                : Topology.NONE;
+    }
+
+    private boolean isAtRest() {
+        Topology list = list(1);
+        return ClusterId.of(list).isPresent()
+                && list.joining().isEmpty()
+                && !list.layout().isMoving()
+                && list.members().size() == members().size()
+                && members().stream()
+                        .allMatch(at -> list(at).equals(list)
+                                && !list.attributesOf(node(at).id()).isEmpty()
+                                && !node(at).process().isReceiving()
+                                && node(at).process().coordinator().peers().allAnswer());
+    }
+
+    void awaitRest(int seconds) {
+        within(seconds, "the members to serve", this::isAtRest);
+    }
+
+    Future<CoordinatorMessages.ClusterView> join(int at, int who, String address) {
+        return ask(at, new CoordinatorMessages.Join(new Member("node" + who, address)));
+    }
+
+    Future<CoordinatorMessages.ClusterView> leave(int at, int who, boolean force) {
+        return ask(at, new CoordinatorMessages.Leave("node" + who, force));
+    }
+
+    /** Removes a member as {@code cluster leave --wait} does, and leaves it as it is. */
+    void remove(int who) {
+        leave(1, who, true);
+        within(
+                PATIENCE_SECONDS,
+                "the handover",
+                () -> !members().contains(who)
+                        && !list(1).mayStillHandOver(node(who).id())
+                        && isAtRest());
+    }
+
+    /** Deletes some keys, and waits until no member has a trace of them. A dead leaver delays that by five minutes. */
+    void deleteAndPurge() {
+        List<String> deleted = application.deleteSome();
+        within(600, "the purge", () -> members().stream()
+                .allMatch(at -> deleted.stream().allMatch(key -> node(at).held(key) == null)));
+    }
+
+    private <A> Future<A> ask(int at, BusMessage<A> message) {
+        Future<A> answer = node(at).process().request(message, 5 * SimSettings.TIMEOUT_MILLIS);
+        within(PATIENCE_SECONDS, "an answer", answer::isComplete);
+        return answer;
+    }
+
+    void pass(long millis) {
+        cluster.time().run(millis * MILLI);
+        cluster.history().verify();
+        neighbour.cluster.history().verify();
+    }
+
+    void within(int seconds, String what, BooleanSupplier condition) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += 100) {
+            if (waited > seconds * 1_000L) {
+                throw new Violation(
+                        Promise.SERVES_AGAIN, name + " waited " + seconds + " s for " + what + ", with " + list(1));
+            }
+            pass(100);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.kvorum.sim.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.version.ConflictPolicy;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Members are removed that never ran, or that only look dead. */
+class UndoSchedulesTest {
+    @ParameterizedTest
+    @CsvSource({"1,1,1,true", "1,1,1,false", "3,3,1,false", "3,3,2,true", "3,3,2,false", "3,3,3,false", "3,1,1,true"})
+    void cluster_serves_within_seconds_after_mistyped_joins_are_undone(int founders, int n, int typos, boolean force) {
+        Site site = Site.running(founders, n, ConflictPolicy.LWW);
+        IntStream.range(7, 7 + typos).forEach(typo -> site.join(1, typo, "nowhere:" + typo));
+        site.pass(2_000);
+
+        IntStream.range(7, 7 + typos)
+                .forEach(typo -> assertThat(site.leave(1, typo, force).cause()).isNull());
+
+        site.awaitRest(5);
+        site.within(5, "conditional writes", () -> site.members().stream()
+                .allMatch(at -> site.node(at).votes()));
+        site.application.verify();
+    }
+
+    @Test
+    void node_that_only_another_member_has_heard_is_still_awaited() {
+        Site site = Site.running(2, 1, ConflictPolicy.LWW);
+        site.cluster.network().link("node1", "node4").cut = true;
+        site.cluster.network().link("node4", "node1").cut = true;
+        site.join(1, 4, site.address(4));
+        site.boot(4, "cluster.join=" + site.address(2));
+        site.pass(3_000);
+
+        site.leave(1, 4, true);
+        site.pass(30_000);
+
+        assertThat(site.node(1).process().isReceiving()).isTrue();
+    }
+
+    @Test
+    void leave_warns_only_if_the_node_may_be_on_the_smaller_side() {
+        Site site = Site.running(4, 3, ConflictPolicy.LWW);
+        site.kill(4);
+        site.pass(2_000);
+        assertThat(site.leave(1, 4, true).result().warnings()).isEmpty();
+
+        site.kill(2, 3);
+        site.pass(2_000);
+        assertThat(site.leave(1, 3, true).result().warnings())
+                .singleElement()
+                .asString()
+                .contains("cannot reach 2 of the 3 members", "kvorum cluster join node3 production3:7000");
+    }
+}

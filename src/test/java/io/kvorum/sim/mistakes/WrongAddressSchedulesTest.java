@@ -1,0 +1,174 @@
+package io.kvorum.sim.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Topology;
+import io.kvorum.version.ConflictPolicy;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A wrong address merges no clusters, while nodes that belong together still find each other. */
+class WrongAddressSchedulesTest {
+    private final Site site = Site.running(3, 3, ConflictPolicy.LWW);
+    private final Site other = site.neighbour();
+
+    private void assertBothAreIntact() {
+        for (Site each : List.of(site, other)) {
+            each.awaitRest(15);
+            each.application.verify();
+            assertThat(each.members())
+                    .as("nobody believes that it has lost data")
+                    .allMatch(at -> each.node(at)
+                                    .process()
+                                    .coordinator()
+                                    .members()
+                                    .incarnationMonitor()
+                                    .incarnations()
+                                    .own()
+                                    .generation()
+                            == 1);
+        }
+        assertThat(ClusterId.of(site.list(1))).isNotEqualTo(ClusterId.of(other.list(1)));
+    }
+
+    @Test
+    void join_of_a_running_node_of_another_cluster_is_refused_under_any_id() {
+        other.found().start(4);
+
+        assertThat(site.join(1, 4, other.address(1)).cause())
+                .hasMessageContainingAll(
+                        "node1 at staging1:7000", "different clusters", "Check the id and the address");
+        assertThat(site.join(1, 4, other.address(4)).cause()).hasMessageContaining("different clusters");
+        assertBothAreIntact();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void node_of_another_cluster_that_starts_after_the_join_stays_down_until_it_is_removed(int target) {
+        other.found().start(4);
+        other.kill(target);
+        assertThat(site.join(1, 4, other.address(target)).cause()).isNull();
+        other.start(target);
+        site.pass(5_000);
+
+        assertThat(site.node(1).process().coordinator().peers().reachable("node4"))
+                .isFalse();
+        site.leave(1, 4, true);
+        assertBothAreIntact();
+    }
+
+    @Test
+    void empty_member_waits_while_its_seeds_disagree() {
+        other.found().kill(3);
+        site.kill(3);
+        site.node(3).wipe();
+        site.boot(3, "cluster.peers=node1=" + site.address(1) + ",node2=" + other.address(2));
+        site.pass(40_000);
+
+        assertThat(site.node(3).process().topology()).isEqualTo(Topology.NONE);
+    }
+
+    @Test
+    void cluster_that_is_founded_at_the_address_of_a_dead_member_stays_apart_before_it_has_an_id() {
+        site.kill(3);
+        site.cluster.changeAddress(site.node(3), "unplugged:7000");
+        other.cluster.tickEvery(3_000);
+        other.boot(3, "http.advertised=" + site.address(3));
+        List.of(1, 2)
+                .forEach(number -> other.configure(
+                        number, "cluster.peers=" + other.peersOf(number).replace(other.address(3), site.address(3))));
+        other.found();
+        other.boot(3);
+        site.boot(3);
+
+        assertBothAreIntact();
+    }
+
+    @Test
+    void lone_node_is_added_only_under_its_own_id() {
+        site.boot(4, "cluster.join");
+        site.pass(2_000);
+
+        assertThat(site.join(1, 5, site.address(4)).cause()).hasMessageContaining("different clusters");
+        assertThat(site.join(1, 4, site.address(4)).cause()).isNull();
+        site.start(4);
+        site.application.verify();
+    }
+
+    @Test
+    void lone_node_does_not_take_the_place_of_its_namesake_that_is_down() {
+        other.boot(3, "cluster.peers");
+        site.pass(2_000);
+        site.kill(3);
+
+        assertThat(other.refusedBoot(3, "cluster.join=" + site.address(1)))
+                .contains("already has a node3", "empty --data-dir");
+    }
+
+    @Test
+    void survivor_that_the_new_founders_do_not_name_returns_once_it_is_added() {
+        site.start(4);
+        Optional<String> original = ClusterId.of(site.list(1));
+        site.kill(1, 2, 3, 4);
+        List.of(1, 2, 3).forEach(number -> site.node(number).wipe());
+        site.start(1, 2, 3);
+        site.boot(4);
+        site.pass(5_000);
+        assertThat(site.members()).containsExactly(1, 2, 3);
+
+        assertThat(site.join(1, 4, site.address(4)).cause()).isNull();
+        site.start(4);
+
+        assertThat(ClusterId.of(site.list(1))).isEqualTo(original);
+        assertThat(site.node(1).process().storage().keyCount()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void machine_that_is_moved_from_another_cluster_without_being_emptied_is_refused(boolean isJoinUndone) {
+        other.found().start(4);
+        other.remove(4);
+        other.kill(4);
+        site.join(1, 4, other.address(4));
+        if (isJoinUndone) {
+            site.leave(1, 4, true);
+        }
+
+        assertThat(other.refusedBoot(4, "cluster.join=" + site.address(1)))
+                .contains("different cluster", "empty --data-dir");
+        site.leave(1, 4, true);
+        assertBothAreIntact();
+    }
+
+    @Test
+    void member_of_another_cluster_stays_there_although_it_is_added_and_told_to_join() {
+        other.found().start(4);
+        other.kill(4);
+        site.join(1, 4, other.address(4));
+        other.boot(4, "cluster.join=" + site.address(1));
+        site.pass(5_000);
+
+        site.leave(1, 4, true);
+        assertBothAreIntact();
+    }
+
+    /** Versions before 0.7.0 state no id with their calls, but their member lists carry one. */
+    @Test
+    void caller_that_states_no_id_is_judged_by_its_member_list() {
+        other.cluster.network().holdBy((from, call, send) -> {
+            call.headers().remove(ClusterId.HEADER);
+            return false;
+        });
+        other.found().kill(2);
+        other.boot(1, "cluster.peers=node2=" + site.address(2));
+        site.pass(5_000);
+
+        other.boot(1);
+        other.boot(2);
+        assertBothAreIntact();
+    }
+}
