@@ -2,71 +2,97 @@
 
 import { now } from './time.js';
 
-const ADDRESS = /^(https?:\/\/)?(\[[0-9a-f:.]+]|\w[\w.-]*)(?::(\d{1,5}))?(\/[\w./~%-]*)?$/i;
+const ADDRESS =
+  /^(?<scheme>https?:\/\/)?(\[[0-9a-f:.]+]|\w[\w.-]*)(:(?<port>\d{1,5}))?(\/[\w./~%-]*)?$/i;
+
+/** Nodes need about this long to route around an unresponsive peer. */
+const MIN_LATENCY_LIMIT = 200;
+const INITIAL_BACKOFF = 500;
+const MAX_BACKOFF = 30_000;
+const BACKOFF_RESET = 5000;
+
+/** Calls prefer the endpoint with the lowest rank. */
+export const Rank = Object.freeze({ HEALTHY: 0, AVOIDED: 1, SICK: 2, UNRESPONSIVE: 3 });
 
 export class Endpoint {
-  silent = false;
-  saysSick = false;
-  probing = false;
-  heardAt = -Infinity;
+  isUnresponsive = false;
+  /** Whether the node has reported itself as sick. */
+  isSick = false;
+  isBeingProbed = false;
+  respondedAt = -Infinity;
   probedAt = -Infinity;
   overloadedAt = -Infinity;
   #avoidedUntil = -Infinity;
-  #strikes = 0;
-  #usual = 0;
+  #backoff = INITIAL_BACKOFF;
+  #averageLatency = 0;
 
   /** @param {string} url */
   constructor(url) {
     this.url = url;
   }
 
-  /** 0 if it is healthy, and higher the worse it is. */
-  rank() {
-    if (this.silent) return 3;
-    return this.saysSick ? 2 : Number(now() < this.#avoidedUntil);
+  /** @returns {number} */
+  get rank() {
+    if (this.isUnresponsive) return Rank.UNRESPONSIVE;
+    if (this.isSick) return Rank.SICK;
+    return now() < this.#avoidedUntil ? Rank.AVOIDED : Rank.HEALTHY;
   }
 
-  /** The time within which it should answer. Nodes need about 200 ms to route around an unresponsive peer. */
-  patience() {
-    return Math.max(200, 4 * this.#usual);
+  /** The time within which the node should respond. */
+  get latencyLimit() {
+    return Math.max(MIN_LATENCY_LIMIT, 4 * this.#averageLatency);
   }
 
-  heard() {
-    this.heardAt = now();
-    this.silent = false;
+  recordResponse() {
+    this.respondedAt = now();
+    this.isUnresponsive = false;
   }
 
-  /** @param {number} took */
-  served(took) {
-    // The sample is capped, so that one stall does not make long waits seem normal.
-    this.#usual += (Math.min(took, 2 * this.patience()) - this.#usual) / 8;
+  /** @param {number} latency */
+  recordLatency(latency) {
+    // The cap keeps one stall from making long waits seem normal.
+    const sample = Math.min(latency, 2 * this.latencyLimit);
+    this.#averageLatency += (sample - this.#averageLatency) / 8;
   }
 
-  /** A node can pass probes while it fails calls, so the time doubles if it fails again soon. */
+  /** A node can pass probes while it fails calls, so the backoff doubles if it fails again soon. */
   avoid() {
     if (now() < this.#avoidedUntil) return;
-    this.#strikes = now() < this.#avoidedUntil + 5000 ? this.#strikes + 1 : 0;
-    this.#avoidedUntil = now() + Math.min(30_000, 500 * 2 ** this.#strikes);
+    const failedAgain = now() < this.#avoidedUntil + BACKOFF_RESET;
+    this.#backoff = failedAgain ? Math.min(MAX_BACKOFF, 2 * this.#backoff) : INITIAL_BACKOFF;
+    this.#avoidedUntil = now() + this.#backoff;
   }
 }
 
 /**
- * The first of the healthiest.
+ * Returns the first of the endpoints with the lowest rank.
  * @param {Endpoint[]} endpoints
  */
-export const best = (endpoints) => endpoints.reduce((one, other) => (other.rank() < one.rank() ? other : one));
+export function healthiest(endpoints) {
+  return endpoints.reduce((best, endpoint) => (endpoint.rank < best.rank ? endpoint : best));
+}
 
-/** @param {string | string[]} given @param {boolean} tls whether host:port means HTTPS */
-export function parseEndpoints(given, tls) {
-  const all = [given].flat().join(',');
-  const urls = all.replace(/^[\s,]+|[\s,]+$/g, '').split(/[\s,]+/).map((text) => {
-    const [address, scheme, , port = '80'] = ADDRESS.exec(text) ?? [];
-    if (!address || Number(port) < 1 || Number(port) > 65535) {
+/**
+ * Returns the distinct base URLs.
+ * @param {string | string[]} endpoints
+ * @param {'http' | 'https'} defaultScheme
+ */
+export function parseEndpoints(endpoints, defaultScheme) {
+  const list = [endpoints].flat().join(',');
+  const addresses = list.match(/[^\s,]+/g) ?? [''];
+  const urls = addresses.map((address) => {
+    const parts = ADDRESS.exec(address)?.groups;
+    const port = Number(parts?.port ?? 80);
+    // A URL parser would read a port without a host as an IPv4 address.
+    if (!parts || port < 1 || port > 65535 || /^\d+$/.test(address)) {
       // People put passwords and tokens into URLs.
-      const shown = /[@?#]/.test(all) ? 'one with a password or a query' : `"${text}"`;
-      throw new TypeError(`An endpoint must look like localhost:8080 or https://localhost:8080, got ${shown}`);
+      const shown = /[@?#]/.test(list) ? 'one with a password or a query' : `"${address}"`;
+      throw new TypeError(
+        `An endpoint must look like localhost:8080 or https://localhost:8080, got ${shown}`,
+      );
     }
-    return (scheme ? text : `${tls ? 'https' : 'http'}://${text}`).replace(/\/+$/, '');
+    const url = parts.scheme ? address : `${defaultScheme}://${address}`;
+    return url.replace(/\/+$/, '');
   });
   return [...new Set(urls)];
 }

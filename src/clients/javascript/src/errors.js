@@ -6,9 +6,13 @@
 export class KvorumError extends Error {
   name = 'KvorumError';
 
-  /** @param {string} detail @param {Json} [problem] @param {ErrorOptions} [options] */
-  constructor(detail, problem = {}, options = undefined) {
-    super(detail, options);
+  /**
+   * @param {string} message
+   * @param {Json} [problem]
+   * @param {ErrorOptions} [options]
+   */
+  constructor(message, problem = {}, options = undefined) {
+    super(message, options);
     /** The node's problem document. */
     this.problem = problem;
     /** @type {string} */
@@ -61,51 +65,77 @@ export class UnknownOutcomeError extends KvorumError {
   code = this.problem.code ?? 'outcome_unknown';
 }
 
+/** A request got no complete response. Applications never see this error. */
+export class ConnectionError extends Error {}
+
 /**
- * Whether a node wrote this document. The errors of API gateways have members such as "code" too.
+ * Returns whether a node wrote this document. The errors of API gateways have a "code" too.
  * @param {any} document
  */
-export const isProblem = (document) => String(document?.type).startsWith('urn:kvorum:problem:');
-
-/** @param {Json} problem @param {boolean} write @returns {KvorumError} */
-export function failureOf(problem, write) {
-  const { status, detail, code } = problem;
-  const outcome = problem.outcome ?? (status < 500 || [501, 503, 507].includes(status) ? 'not_applied' : 'unknown');
-  if (write && outcome !== 'not_applied') return new UnknownOutcomeError(detail, problem);
-  if (status === 412) return new ConditionFailedError(detail, problem);
-  const mayPass = status === 408 || (status >= 500 && status !== 501 && code !== 'quota_exceeded');
-  return new (mayPass ? UnavailableError : RejectedError)(detail, problem);
+export function isProblem(document) {
+  return String(document?.type).startsWith('urn:kvorum:problem:');
 }
 
 /**
- * A response that no node wrote counts as an outage, unless it rejects the size of the request.
- * @param {number} status @param {boolean} write @returns {KvorumError}
+ * @param {Json} problem
+ * @returns {KvorumError}
  */
-export function proxyFailure(status, write) {
+export function nodeError(problem, { isWrite = false } = {}) {
+  const { status, detail, code, outcome } = problem;
+  const isRefusal = outcome
+    ? outcome === 'not_applied'
+    : status < 500 || [501, 503, 507].includes(status);
+  if (isWrite && !isRefusal) return new UnknownOutcomeError(detail, problem);
+  if (status === 412) return new ConditionFailedError(detail, problem);
+  const isTransient =
+    status === 408 || (status >= 500 && status !== 501 && code !== 'quota_exceeded');
+  return isTransient ? new UnavailableError(detail, problem) : new RejectedError(detail, problem);
+}
+
+/**
+ * A response that no node wrote counts as an outage, unless it rejects the request's size.
+ * @param {number} status
+ * @returns {KvorumError}
+ */
+export function proxyError(status, { isWrite = false } = {}) {
   if ([413, 414, 431].includes(status)) {
-    const detail = `A proxy rejected the request as too large (${status}). Increase its limit, or connect to a node directly`;
-    return new RejectedError(detail, { code: 'too_large', status });
+    const message =
+      `A proxy rejected the request as too large (${status}). ` +
+      'Increase its limit, or connect to a node directly';
+    return new RejectedError(message, { code: 'too_large', status });
   }
   // Proxies use 408 and 499 even for requests that they have forwarded.
-  const turnedAway = status >= 300 && status < 500 && status !== 408 && status !== 499;
-  const detail = `HTTP ${status} is not a complete Kvorum response. Check that the address points to a node or its proxy`;
-  return new (write && !turnedAway ? UnknownOutcomeError : UnavailableError)(detail, { code: '', status });
+  const isRefusal = status >= 300 && status < 500 && status !== 408 && status !== 499;
+  const message =
+    `HTTP ${status} is not a complete Kvorum response. ` +
+    'Check that the address points to a node or its proxy';
+  if (isWrite && !isRefusal) return new UnknownOutcomeError(message, { code: '', status });
+  return new UnavailableError(message, { code: '', status });
 }
 
-export const closed = () => new RejectedError('The client is closed', { code: 'closed' });
-
-/** @param {string} what @param {number} limit */
-export const tooLarge = (what, limit) =>
-  new RejectedError(`${what} exceeds the client's limit of ${limit} bytes. Increase maxAnswerBytes`, { code: 'too_large' });
+export function closedError() {
+  return new RejectedError('The client is closed', { code: 'closed' });
+}
 
 /**
- * A misspelt condition must not become an unconditional write. A bad signal must fail before its call joins a queue.
- * @param {Json} options @param {string[]} known
+ * @param {string} subject
+ * @param {number} limit
  */
-export function checkOptions(options, known) {
-  if (typeof options !== 'object') throw new TypeError(`Options must be an object, got a ${typeof options}`);
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown) throw new TypeError(`Unknown option "${unknown}"; expected one of: ${known.join(', ')}`);
-  const { signal } = options;
-  if (signal != null && !(signal instanceof AbortSignal)) throw new TypeError('signal must be an AbortSignal, such as controller.signal');
+export function tooLargeError(subject, limit) {
+  const message = `${subject} exceeds the client's limit of ${limit} bytes. Increase maxAnswerBytes`;
+  return new RejectedError(message, { code: 'too_large' });
+}
+
+/**
+ * Returns whether a conditional write was applied, instead of throwing for its condition.
+ * @param {Promise<unknown>} write
+ */
+export async function wasApplied(write) {
+  try {
+    await write;
+    return true;
+  } catch (error) {
+    if (error instanceof ConditionFailedError) return false;
+    throw error;
+  }
 }

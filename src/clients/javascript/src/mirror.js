@@ -1,87 +1,93 @@
-// A local copy of a prefix.
-
-import { checkOptions, RejectedError } from './errors.js';
+import { checkLimit, checkType } from './arguments.js';
+import { Entry } from './entry.js';
+import { RejectedError } from './errors.js';
 import { stringify } from './json.js';
-import { Entry } from './operations.js';
+import { HEARTBEAT_TIMEOUT } from './subscription.js';
 import { now } from './time.js';
-import { Follower, SILENCE } from './watch.js';
+
+/** @import { Subscription } from './subscription.js' */
 
 /**
  * A mirror that is not current has a reason, and catches up by itself unless it has ended.
  * @typedef {{ isCurrent: boolean, hasEnded: boolean, reason: string }} MirrorStatus
  */
+
 /**
- * @typedef {import('./call.js').CallOptions & {
- *   onChange?: (key: string, entry: Entry | undefined) => unknown, onStatus?: (status: MirrorStatus) => unknown, maxBytes?: number
- * }} MirrorOptions
+ * @template [T=any]
+ * @typedef {object} MirrorOptions
+ * @property {(key: string, entry: Entry<T> | undefined) => unknown} [onChange]
+ * @property {(status: MirrorStatus) => unknown} [onStatus]
+ * @property {number} [maxBytes] the size at which the mirror ends; by default 256 MiB
+ * @property {number} [timeout] how long the loading may stall
+ * @property {AbortSignal} [signal] ends the mirror
  */
 
-// The usual time between a node's synced events.
+export const MIRROR_OPTIONS = ['onChange', 'onStatus', 'maxBytes', 'timeout', 'signal'];
+
+const DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
+const ENTRY_OVERHEAD_BYTES = 600;
+const BYTES_PER_JSON_CHARACTER = 8;
+/** The usual time between a node's synced events. */
 const SYNCED_INTERVAL = 3500;
+/** A mirror that has waited this long for an event has no backlog. */
+const IDLE_TIME = 1000;
 const LOADING = 'The keys are being loaded';
-const OVERDUE = `The mirror is over ${SILENCE / 1000} seconds behind. Check for a slow listener`;
-
-const behind = (/** @type {string} */ reason, hasEnded = false) => ({ isCurrent: false, hasEnded, reason });
+const LAGGING = `The mirror is over ${HEARTBEAT_TIMEOUT / 1000} seconds behind. Check for a slow listener`;
 
 /**
- * An estimate of the memory that an entry takes.
- * @param {Entry} entry
+ * A read-only map of the keys with a prefix, which a watch keeps current. It hands out copies.
+ * @template [T=any]
  */
-const sizeOf = ({ key, siblings }) => siblings.reduce(
-  (sum, value) => sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8 * stringify(value).length),
-  600 + key.length);
-
-/** A read-only map of the keys with a prefix to their values, which a watch keeps current. It hands out copies. */
 export class Mirror {
-  #follower;
+  #subscription;
   #options;
-  /** @type {Map<string, { entry: Entry, size: number }>} */
+  #maxBytes;
+  /** @type {Map<string, { entry: Entry, bytes: number }>} */
   #entries = new Map();
   #bytes = 0;
   /**
-   * During a resync, the keys that it has not named yet.
+   * During a resync, the keys that the node has not sent again.
    * @type {Set<string>}
    */
-  #unnamed = new Set();
-  #status = behind(LOADING);
-  /** When the node sent the last synced event, which may then have waited for hours behind slow listeners. */
+  #unconfirmed = new Set();
+  #status = stale(LOADING);
+  /** When the node sent the last synced event, which may then have waited behind slow listeners. */
   #syncedAt = 0;
   /** When that event was applied, plus the time spent in listeners since. */
   #idleSince = -Infinity;
-  #loaded = false;
+  #isLoaded = false;
 
-  /** @param {Follower} follower @param {MirrorOptions} options */
-  constructor(follower, options) {
-    this.#follower = follower;
+  /**
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   */
+  constructor(subscription, options) {
+    if (options.onChange) checkType('onChange', options.onChange, 'function');
+    if (options.onStatus) checkType('onStatus', options.onStatus, 'function');
+    this.#subscription = subscription;
     this.#options = options;
+    this.#maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES);
   }
 
-  /** @param {import('./transport.js').Transport} transport @param {string} prefix @param {MirrorOptions} options */
-  static async open(transport, prefix, options) {
-    checkOptions(options, ['onChange', 'onStatus', 'maxBytes', 'timeout', 'signal']);
-    const follower = new Follower(transport, prefix, { state: true, timeout: options.timeout, signal: options.signal });
-    const mirror = new Mirror(follower, options);
+  /**
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   */
+  static async open(subscription, options) {
     try {
-      while (!mirror.#status.isCurrent) await mirror.#apply(await follower.progress());
-    } catch (failure) {
-      follower.stop(failure);
-      throw failure;
+      const mirror = new Mirror(subscription, options);
+      while (!mirror.#status.isCurrent) await mirror.#apply(await subscription.nextWithinTimeout());
+      mirror.#isLoaded = true;
+      void mirror.#keepCurrent();
+      return mirror;
+    } catch (error) {
+      subscription.stop(error);
+      throw error;
     }
-    mirror.#loaded = true;
-    void mirror.#keepCurrent();
-    return mirror;
   }
 
-  /** @param {string} key */
-  get(key) {
-    return this.getEntry(key)?.value;
-  }
-
-  /** @param {string} key */
-  getEntry(key) {
-    const entry = this.#entries.get(key)?.entry;
-    const siblings = entry?.siblings.map((value) => ({ value: typeof value === 'object' ? structuredClone(value) : value }));
-    return entry && new Entry({ ...entry, siblings });
+  get size() {
+    return this.#entries.size;
   }
 
   /** @param {string} key */
@@ -89,13 +95,39 @@ export class Mirror {
     return this.#entries.has(key);
   }
 
-  get size() {
-    return this.#entries.size;
+  /** @param {string} key */
+  get(key) {
+    return this.getEntry(key)?.value;
   }
 
-  /** @returns {IterableIterator<[string, any]>} */
-  *[Symbol.iterator]() {
-    for (const key of this.#entries.keys()) yield [key, this.get(key)];
+  /**
+   * @param {string} key
+   * @returns {Entry<T> | undefined}
+   */
+  getEntry(key) {
+    const entry = this.#entries.get(key)?.entry;
+    if (!entry) return undefined;
+    const siblings = entry.siblings.map((value) => ({ value: copy(value) }));
+    return new Entry({ ...entry, siblings });
+  }
+
+  /** @returns {IterableIterator<string>} */
+  keys() {
+    return this.#entries.keys();
+  }
+
+  /** @returns {IterableIterator<T>} */
+  *values() {
+    for (const [, value] of this.entries()) yield value;
+  }
+
+  /** @returns {IterableIterator<[string, T]>} */
+  *entries() {
+    for (const [key, { entry }] of this.#entries) yield [key, copy(entry.value)];
+  }
+
+  [Symbol.iterator]() {
+    return this.entries();
   }
 
   isCurrent() {
@@ -104,73 +136,133 @@ export class Mirror {
 
   /** @returns {MirrorStatus} */
   status() {
-    const { aborted, reason } = this.#follower.signal;
-    if (aborted) return behind(reason?.message ?? 'The mirror or its client was closed', true);
-    // No event reports this if the process was paused, or if a listener holds up the events.
-    return this.#status.isCurrent ? this.#statusByAge() : this.#status;
-  }
-
-  #statusByAge() {
-    return now() - this.#syncedAt > SILENCE ? behind(OVERDUE) : { isCurrent: true, hasEnded: false, reason: '' };
+    const { aborted, reason } = this.#subscription.signal;
+    if (aborted)
+      return { ...stale(reason?.message ?? 'The mirror or its client was closed'), hasEnded: true };
+    // No event reports the lag if the process was paused, or if a listener holds up the events.
+    return this.#status.isCurrent ? this.#statusByLag() : this.#status;
   }
 
   /** Ends the watch. The keys remain readable. */
   close() {
-    this.#follower.stop();
+    this.#subscription.stop();
+  }
+
+  async [Symbol.asyncDispose]() {
+    this.close();
+  }
+
+  #statusByLag() {
+    if (now() - this.#syncedAt > HEARTBEAT_TIMEOUT) return stale(LAGGING);
+    return { isCurrent: true, hasEnded: false, reason: '' };
   }
 
   async #keepCurrent() {
     try {
-      for (let event = await this.#follower.next(); event; event = await this.#follower.next()) await this.#apply(event);
-    } catch (failure) {
-      this.#follower.stop(failure);
+      while (true) {
+        const event = await this.#subscription.next();
+        if (!event) return;
+        await this.#apply(event);
+      }
+    } catch (error) {
+      this.#subscription.stop(error);
       if (this.#options.signal?.aborted) return;
-      console.warn('kvorum: a mirror has stopped updating.', failure);
-      await this.#tell(() => this.#options.onStatus?.(this.status()));
+      console.warn('kvorum: a mirror has stopped updating.', error);
+      await this.#notifyStatus();
     }
   }
 
   /** @param {import('./watch.js').WatchEvent} event */
   async #apply({ type, key, entry, problem }) {
-    if (key !== undefined) return this.#set(key, entry);
-    if (type === 'resync') this.#unnamed = new Set(this.#entries.keys());
-    if (type === 'synced') {
-      for (const gone of this.#unnamed) await this.#set(gone, undefined);
-      // A mirror that was idle for a second has no backlog. Otherwise all time in listeners beyond the interval counts as lag.
-      const idle = now() - this.#idleSince;
-      this.#syncedAt = idle >= 1000 ? now() : Math.min(now(), this.#syncedAt + idle + SYNCED_INTERVAL);
-      this.#idleSince = now();
+    if (key !== undefined) {
+      await this.#set(key, entry);
+      return;
     }
+    if (type === 'resync') this.#unconfirmed = new Set(this.#entries.keys());
+    if (type === 'synced') await this.#finishSync();
     const wasCurrent = this.#status.isCurrent;
-    this.#status = type === 'synced' ? this.#statusByAge() : behind(problem?.message ?? LOADING);
-    if (this.#status.isCurrent !== wasCurrent) await this.#tell(() => this.#options.onStatus?.(this.status()));
+    this.#status = type === 'synced' ? this.#statusByLag() : stale(problem?.message ?? LOADING);
+    if (this.#status.isCurrent !== wasCurrent) await this.#notifyStatus();
   }
 
-  /** @param {string} key @param {Entry | undefined} entry */
+  async #finishSync() {
+    for (const key of this.#unconfirmed) await this.#set(key, undefined);
+    // With a backlog, all time in listeners beyond the usual interval counts as lag.
+    const idleTime = now() - this.#idleSince;
+    const estimate = Math.min(now(), this.#syncedAt + idleTime + SYNCED_INTERVAL);
+    this.#syncedAt = idleTime >= IDLE_TIME ? now() : estimate;
+    this.#idleSince = now();
+  }
+
+  /**
+   * @param {string} key
+   * @param {Entry | undefined} entry
+   */
   async #set(key, entry) {
-    this.#unnamed.delete(key);
-    const before = this.#entries.get(key);
-    // Events can repeat.
-    if (entry ? entry.etag && entry.etag === before?.entry.etag : !before) return;
-    const [size, { maxBytes = 256 << 20 }] = [entry ? sizeOf(entry) : 0, this.#options];
-    this.#bytes += size - (before?.size ?? 0);
-    if (this.#bytes > maxBytes) {
-      const detail = `The mirror exceeds its limit of ${maxBytes} bytes. Use a longer prefix, or increase maxBytes`;
-      throw new RejectedError(detail, { code: 'too_large' });
+    this.#unconfirmed.delete(key);
+    const previous = this.#entries.get(key);
+    const isRepeatedEvent = entry ? entry.etag && entry.etag === previous?.entry.etag : !previous;
+    if (isRepeatedEvent) return;
+    const bytes = entry ? estimateBytes(entry) : 0;
+    this.#bytes += bytes - (previous?.bytes ?? 0);
+    if (this.#bytes > this.#maxBytes) {
+      const message =
+        `The mirror exceeds its limit of ${this.#maxBytes} bytes. ` +
+        'Use a longer prefix, or increase maxBytes';
+      throw new RejectedError(message, { code: 'too_large' });
     }
-    if (entry) this.#entries.set(key, { entry, size });
+    if (entry) this.#entries.set(key, { entry, bytes });
     else this.#entries.delete(key);
-    await this.#tell(() => this.#options.onChange?.(key, this.getEntry(key)));
+    await this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
+  }
+
+  #notifyStatus() {
+    return this.#notify(() => this.#options.onStatus?.(this.status()));
   }
 
   /** @param {() => unknown} listener */
-  async #tell(listener) {
-    const begun = now();
+  async #notify(listener) {
+    if (!this.#isLoaded) return;
+    const startedAt = now();
     try {
-      if (this.#loaded) await listener();
-    } catch (failure) {
-      console.error('kvorum: a mirror\'s listener failed; the mirror is still running.', failure);
+      await listener();
+    } catch (error) {
+      console.error("kvorum: a mirror's listener failed; the mirror is still running.", error);
     }
-    this.#idleSince += now() - begun;
+    this.#idleSince += now() - startedAt;
   }
+}
+
+/** @param {string} reason */
+function stale(reason) {
+  return { isCurrent: false, hasEnded: false, reason };
+}
+
+/** @param {Entry} entry */
+function estimateBytes({ key, siblings }) {
+  let bytes = ENTRY_OVERHEAD_BYTES + key.length;
+  for (const value of siblings) {
+    const isJson = typeof value !== 'string' && !(value instanceof Uint8Array);
+    bytes += isJson ? BYTES_PER_JSON_CHARACTER * stringify(value, anyNumber).length : value.length;
+  }
+  return bytes;
+}
+
+/**
+ * Accepts even a number that was too large to parse, which must not end the mirror.
+ * @type {import('./json.js').LiteralSource}
+ */
+const anyNumber = (_holder, _name, value) =>
+  value === Infinity || value === -Infinity ? '0' : undefined;
+
+/**
+ * In Jest, structuredClone() is missing or returns objects from outside the sandbox.
+ * @param {any} value
+ * @returns {any}
+ */
+function copy(value) {
+  if (typeof value !== 'object' || value === null) return value;
+  if (value instanceof Uint8Array) return value.slice();
+  if (Array.isArray(value)) return value.map(copy);
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
 }

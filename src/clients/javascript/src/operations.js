@@ -1,161 +1,250 @@
-// Operations on one key as the items of a batch, and their results.
+// Operations on one key as the items of a batch, and their outcomes.
 
-import { checkOptions, KvorumError, RejectedError, SiblingsError } from './errors.js';
+import { checkDuration, checkFlag, checkOptions, checkType, typeName } from './arguments.js';
+import { utf8Length } from './bytes.js';
+import { encodeValue, Entry } from './entry.js';
 import { parse, stringify } from './json.js';
-import { millis } from './time.js';
 
+/** @import { Result } from './call.js' */
+/** @import { EncodedValue } from './entry.js' */
 /** @import { Json } from './errors.js' */
-/** @typedef {{ r?: number | string, linearizable?: boolean }} ReadOptions */
-/** @typedef {{ ttl?: number, expires?: Date, w?: number | string }} ExpiryOptions */
+
+/**
+ * @typedef {object} ReadOptions
+ * @property {number | string} [r] how many replicas must respond, such as 2 or 'all'
+ * @property {boolean} [linearizable] whether the read is ordered with conditional writes
+ */
+
+/**
+ * @typedef {object} ExpiryOptions
+ * @property {number} [ttl] the value's lifetime in milliseconds
+ * @property {Date} [expires] when the value expires
+ * @property {number | string} [w] how many replicas must store the write, such as 2 or 'all'
+ */
+
+/**
+ * @typedef {object} VersionOptions
+ * @property {boolean} [keepTtl] keep the expiry of the current value
+ * @property {string} [ifMatch] write only if the value has this ETag
+ * @property {boolean} [ifAbsent] write only if the key has no value
+ * @property {boolean} [ifPresent] write only if the key has a value
+ * @property {string} [context] the context of the siblings that this write replaces
+ * @property {string} [contentType] the media type of a string or of bytes
+ */
+
+/** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
 /** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
-/**
- * @typedef {ExpiryOptions & {
- *   keepTtl?: boolean, ifMatch?: string, ifAbsent?: boolean, ifPresent?: boolean, context?: string, contentType?: string
- * }} WriteOptions
- */
 
+export const READ_OPTIONS = ['r', 'linearizable'];
 export const EXPIRY_OPTIONS = ['ttl', 'expires', 'w'];
-const WRITE_OPTIONS = [...EXPIRY_OPTIONS, 'keepTtl', 'ifMatch', 'ifAbsent', 'ifPresent', 'context', 'contentType'];
+export const ADD_OPTIONS = [...EXPIRY_OPTIONS, 'min', 'max'];
+export const WRITE_OPTIONS = [
+  ...EXPIRY_OPTIONS,
+  'keepTtl',
+  'ifMatch',
+  'ifAbsent',
+  'ifPresent',
+  'context',
+  'contentType',
+];
 
-/**
- * The options that are true or false, and the field that each of them sets.
- * @type {Record<string, [string, string]>}
- */
-const FLAGS = {
-  linearizable: ['r', 'linearizable'], keepTtl: ['ttl', 'keep'], ifAbsent: ['ifNoneMatch', '*'], ifPresent: ['ifMatch', '*'],
-};
+const FLAG_FIELDS = new Map([
+  ['linearizable', { name: 'r', value: 'linearizable' }],
+  ['keepTtl', { name: 'ttl', value: 'keep' }],
+  ['ifAbsent', { name: 'ifNoneMatch', value: '*' }],
+  ['ifPresent', { name: 'ifMatch', value: '*' }],
+]);
+const ATOMIC_FIELDS = ['ifMatch', 'ifNoneMatch', 'add', 'take'];
 
-/** @param {Json} options @param {string[]} known */
-function fieldsOf(options, known) {
-  checkOptions(options, known);
-  if ('ifMatch' in options && !options.ifMatch) {
-    throw new TypeError('ifMatch has no ETag, which usually means that the key has no value. Use ifAbsent to create the key');
-  }
-  /** @type {Json} */
-  const fields = {};
-  for (const [option, given] of Object.entries(options)) {
-    if (given === undefined || given === null || (option in FLAGS && !given)) continue;
-    if (option === 'expires' && !(given instanceof Date && given.getTime() >= 0)) {
-      throw new TypeError(`expires must be a Date, got ${given}`);
-    }
-    const [name, value] = FLAGS[option] ?? [option, option === 'ttl' ? `${Math.ceil(millis('ttl', given))}ms` : given];
-    if ((fields[name] ??= value) !== value) throw new TypeError(`The option ${option} contradicts another one; set only one of them`);
-  }
-  return fields;
-}
-
-/** @param {unknown} value @returns {Json} */
-export function encode(value) {
-  if (['undefined', 'function', 'symbol'].includes(typeof value)) {
-    throw new TypeError(`A value must be a string, bytes or JSON, got ${typeof value}`);
-  }
-  if (!ArrayBuffer.isView(value) && !(value instanceof ArrayBuffer)) return { value };
-  const bytes = value instanceof ArrayBuffer ? new Uint8Array(value) : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
-  let binary = '';
-  for (let at = 0; at < bytes.length; at += 8192) binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
-  return { valueBase64: btoa(binary), contentType: 'application/octet-stream' };
-}
-
-/** @param {Json} holder */
-function decode({ value, valueBase64, contentType = 'text/' }) {
-  if (valueBase64 !== undefined) return Uint8Array.from(atob(valueBase64), (letter) => letter.charCodeAt(0));
-  // A node sends all bytes that are valid UTF-8 as a string.
-  return typeof value === 'string' && !/^text\//i.test(contentType) ? new TextEncoder().encode(value) : value;
-}
-
-/** A key with its value. There are several siblings only in a cluster that keeps concurrent writes. */
-export class Entry {
-  /** @param {Json} answer */
-  constructor(answer) {
-    /** @type {string} */
-    this.key = answer.key;
-    /** @type {any[]} */
-    this.siblings = (answer.siblings ?? [answer]).map(decode).filter((/** @type {unknown} */ value) => value !== undefined);
-    /** @type {string | undefined} */
-    this.etag = answer.etag;
-    this.expires = answer.expires ? new Date(answer.expires) : undefined;
-    /** @type {string | undefined} */
-    this.contentType = answer.contentType;
-    /** @type {string | undefined} */
-    this.timestamp = answer.timestamp;
-    /** @type {string | undefined} */
-    this.context = answer.context;
-    /** The only value, or undefined if a watch did not ask for values. Reading it throws SiblingsError if there are several. */
-    this.value = this.siblings[0];
-    if (this.siblings.length <= 1) return;
-    const detail = `The key "${this.key}" has ${this.siblings.length} siblings (conflicting values). Merge the siblings of `
-      + 'getEntry(key), and write the result with the entry\'s context';
-    Object.defineProperty(this, 'value', { enumerable: false, get() { throw new SiblingsError(detail); } });
-  }
-}
-
-/** One request of a batch. Create it with the static methods, which take the arguments of the client's methods. */
+/** One request of a batch. The static methods take the arguments of the client's methods. */
 export class Operation {
-  /** @param {'get' | 'put' | 'delete' | 'patch'} op @param {string} key @param {Json} fields */
-  constructor(op, key, fields) {
-    if (typeof key !== 'string') throw new TypeError(`A key must be a string, got ${typeof key}`);
+  #value;
+  #fields;
+
+  /**
+   * @param {'get' | 'put' | 'delete' | 'patch'} op
+   * @param {string} key
+   * @param {Json} fields
+   * @param {EncodedValue} [value]
+   */
+  constructor(op, key, fields, value) {
+    checkType('A key', key, 'string');
+    this.#value = value;
+    this.#fields = fields;
     this.op = op;
     this.key = key;
-    this.line = stringify({ op, key, ...fields });
-    this.bytes = new TextEncoder().encode(this.line).length;
-    /** Whether it has no condition, and is neither an add nor a take. */
-    this.plain = !['ifMatch', 'ifNoneMatch', 'add', 'take'].some((name) => name in fields);
-    this.yieldsEntry = op !== 'delete' || 'take' in fields;
+    /** The operation as a line of NDJSON. */
+    this.line = toLine({ op, key, ...fields }, value);
+    this.bytes = utf8Length(this.line);
+    /** Whether the operation has no condition, and is neither an add nor a take. */
+    this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
   }
 
-  /** @param {string} key @param {ReadOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {ReadOptions} [options]
+   */
   static get(key, options = {}) {
-    return new Operation('get', key, fieldsOf(options, ['r', 'linearizable']));
+    return new Operation('get', key, toFields(options, READ_OPTIONS));
   }
 
-  /** @param {string} key @param {unknown} value @param {WriteOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {unknown} value
+   * @param {WriteOptions} [options]
+   */
   static put(key, value, options = {}) {
-    return new Operation('put', key, { ...encode(value), ...fieldsOf(options, WRITE_OPTIONS) });
+    return putEncoded(key, encodeValue(value), options);
   }
 
-  /** @param {string} key @param {WriteOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
   static delete(key, options = {}) {
-    return new Operation('delete', key, fieldsOf(options, WRITE_OPTIONS));
+    return new Operation('delete', key, toFields(options, WRITE_OPTIONS));
   }
 
-  /** @param {string} key @param {WriteOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
   static expire(key, options = {}) {
-    return new Operation('patch', key, { ttl: options.expires ? undefined : 'none', ...fieldsOf(options, WRITE_OPTIONS) });
+    const fields = toFields(options, WRITE_OPTIONS);
+    if (!fields.expires) fields.ttl ??= 'none';
+    return new Operation('patch', key, fields);
   }
 
-  /** @param {string} key @param {number | bigint} [amount] @param {AddOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {number | bigint} [amount]
+   * @param {AddOptions} [options]
+   */
   static add(key, amount = 1, options = {}) {
-    if ([amount, options.min, options.max].some((number) => typeof number === 'number' && !Number.isSafeInteger(number))) {
-      throw new RangeError('The amount and bounds of an add must be integers, and bigints beyond Number.MAX_SAFE_INTEGER');
-    }
-    return new Operation('patch', key, { add: String(amount), ...fieldsOf(options, [...EXPIRY_OPTIONS, 'min', 'max']) });
+    checkInteger('The amount', amount);
+    return new Operation('patch', key, { add: String(amount), ...toFields(options, ADD_OPTIONS) });
   }
 
-  /** @param {string} key @param {WriteOptions} [options] */
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
   static take(key, options = {}) {
-    return new Operation('delete', key, { take: true, ...fieldsOf(options, WRITE_OPTIONS) });
+    return new Operation('delete', key, { take: true, ...toFields(options, WRITE_OPTIONS) });
+  }
+
+  /**
+   * Returns the entry that was read, written or taken, or throws the result's error.
+   * @param {Result} result
+   * @returns {Entry | undefined}
+   */
+  toEntry({ document, error }) {
+    if (error) throw error;
+    if (!document || (this.op === 'delete' && !this.#fields.take)) return undefined;
+    if (!this.#value) return new Entry(document);
+    // A node does not echo the value of a put.
+    const { json, base64 } = this.#value;
+    const { contentType } = this.#fields;
+    return new Entry({ value: json && parse(json), valueBase64: base64, contentType, ...document });
   }
 }
 
 /** What became of one operation of a batch. A missing key is not a failure. */
 export class Outcome {
   #operation;
-  #answer;
+  #result;
 
-  /** @param {Operation} operation @param {Json | KvorumError} result */
-  constructor(operation, result) {
-    const isMissing = result instanceof RejectedError && result.code === 'not_found';
-    this.key = operation.key;
-    this.failure = result instanceof KvorumError && !isMissing ? result : undefined;
-    this.succeeded = !this.failure;
+  /**
+   * @param {Operation} operation
+   * @param {Result} result
+   */
+  constructor(operation, { document, error }) {
     this.#operation = operation;
-    this.#answer = result instanceof KvorumError || !operation.yieldsEntry ? undefined : result;
+    this.#result = { document, error };
+    this.key = operation.key;
+    this.failure = error;
+    this.succeeded = !error;
   }
 
-  /** The entry that was read, written or taken; undefined after a delete, or if there was no value. Throws the failure, if any. */
+  /**
+   * The entry that was read, written or taken. It is undefined after a delete, or if there was no
+   * value. Reading it throws the failure, if any.
+   */
   get entry() {
-    if (this.failure) throw this.failure;
-    const { value, valueBase64, contentType } = this.#operation.op === 'put' ? parse(this.#operation.line) : /** @type {Json} */ ({});
-    return this.#answer && new Entry({ value, valueBase64, contentType, ...this.#answer });
+    return this.#operation.toEntry(this.#result);
   }
+}
+
+/**
+ * @param {string} key
+ * @param {EncodedValue} value
+ * @param {WriteOptions} options
+ */
+export function putEncoded(key, value, options) {
+  const fields = toFields(options, WRITE_OPTIONS);
+  if (value.base64 !== undefined) fields.contentType ??= 'application/octet-stream';
+  return new Operation('put', key, fields, value);
+}
+
+/**
+ * Appends the value as text, so that a large one is not scanned again.
+ * @param {Json} fields
+ * @param {EncodedValue} [value]
+ */
+function toLine(fields, value) {
+  const head = stringify(fields);
+  if (!value) return head;
+  const member = value.json ? `"value":${value.json}` : `"valueBase64":"${value.base64}"`;
+  return `${head.slice(0, -1)},${member}}`;
+}
+
+/**
+ * @param {object} options
+ * @param {string[]} known
+ */
+function toFields(options, known) {
+  /** @type {Json} */
+  const fields = {};
+  for (const [option, value] of Object.entries(checkOptions(options, known))) {
+    const field = toField(option, value);
+    if (!field) continue;
+    if (field.name in fields && fields[field.name] !== field.value) {
+      throw new TypeError(`The option ${option} contradicts another one; set only one of them`);
+    }
+    fields[field.name] = field.value;
+  }
+  return fields;
+}
+
+/**
+ * @param {string} name
+ * @param {unknown} value
+ */
+function toField(name, value) {
+  if (name === 'ifMatch' && !value) {
+    throw new TypeError(
+      'ifMatch has no ETag, which usually means that the key has no value. ' +
+        'Use ifAbsent to create the key',
+    );
+  }
+  if (value === undefined || value === null) return undefined;
+  if (FLAG_FIELDS.has(name)) return checkFlag(name, value) ? FLAG_FIELDS.get(name) : undefined;
+  if (name === 'ttl') return { name, value: `${Math.ceil(checkDuration(name, value))}ms` };
+  if (name === 'min' || name === 'max') checkInteger(name, value);
+  if (name === 'expires' && !(typeName(value) === 'Date' && Number(value) >= 0)) {
+    throw new TypeError(`expires must be a valid Date after 1970, got ${value}`);
+  }
+  return { name, value };
+}
+
+/**
+ * @param {string} name
+ * @param {unknown} value
+ */
+function checkInteger(name, value) {
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) {
+    throw new RangeError(`${name} must be a safe integer or a bigint, got ${value}`);
+  }
+  if (!/^[+-]?\d+$/.test(String(value)))
+    throw new TypeError(`${name} must be an integer, got ${typeName(value)}`);
 }

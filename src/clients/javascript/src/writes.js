@@ -1,199 +1,264 @@
-// The sender's side of retryable writes, which internals/retryable-writes.md in the manual explains.
+// The sender's side of retryable writes. See internals/retryable-writes.md in the manual.
 //
-// 1. An attempt is *in doubt* until a node refuses it. While one is, the write keeps its id; without an id it is not sent again.
-// 2. In doubt, only a success or a refusal with a receipt decides the write. Any other failure speaks for one attempt only.
+// 1. An attempt is in doubt until a node refuses it. While one is, the write keeps its id; without
+//    an id it is not sent again.
+// 2. In doubt, only a success or a refusal with a receipt decides the write. Any other failure
+//    speaks for one attempt only.
 // 3. The windows of a plain write never overlap, and only its latest attempt's success ends it.
-// 4. A write waits for the client's earlier writes to its key, and for the windows that they have left open. So no repeat undoes a later
-//    write. Conditional writes, adds and takes cannot undo each other, and share their turn.
-// 5. Outside Node, fetch may resend a request by itself, and a response then speaks only for the last copy. So no attempt with an id claims
-//    to be the first, and no passing refusal ends its doubt. Nor does it have a window, because nodes exempt plain repeats from quotas.
+// 4. Outside Node, fetch may resend a request by itself, and a response then speaks only for the
+//    last copy. So no attempt with an id claims to be the first, and no transient refusal ends its
+//    doubt. Nor does it have a window, because nodes exempt plain repeats from quotas.
 
+import { randomHex } from './bytes.js';
 import { UnavailableError, UnknownOutcomeError } from './errors.js';
-import { randomHex } from './json.js';
-import { Queues } from './queues.js';
-import { after, now } from './time.js';
+import { now } from './time.js';
 
-// A round stores these refusals in a receipt, so that no earlier attempt can still apply.
-const VERDICTS = ['precondition_failed', 'not_found', 'not_a_number', 'overflow'];
-// These refuse the request itself or its sender, so a copy that fetch sent a moment earlier was refused too.
-const OF_EVERY_COPY = [400, 401, 403, 413];
-const BAD_TIME = ['id_too_old', 'clock_skew'];
-const NO_IDS = ['needs_lww', 'level_not_reached'];
-export const REFUSED_ID = [...BAD_TIME, ...NO_IDS];
+/** @import { Json, KvorumError } from './errors.js' */
+
+/** Nodes store these refusals in a receipt, so that no earlier attempt can still apply. */
+const RECEIPT_CODES = ['precondition_failed', 'not_found', 'not_a_number', 'overflow'];
+/** These refuse the request itself or its sender, so any copy that fetch sent was refused too. */
+const PERMANENT_STATUSES = [400, 401, 403, 413];
+const BAD_TIME_CODES = ['id_too_old', 'clock_skew'];
+const NO_IDS_CODES = ['needs_lww', 'level_not_reached'];
+export const REFUSED_ID_CODES = [...BAD_TIME_CODES, ...NO_IDS_CODES];
 export const MAX_REFUSED_IDS = 3;
+const MAX_LEARNED_WINDOW = 2000;
+const MAX_CLOCK_LEAD = 1000;
 
 /**
- * A hybrid timestamp as a number: 48 bits of milliseconds, and 16 of a counter.
+ * Returns a hybrid timestamp as a number with 48 bits of milliseconds and 16 of a counter.
  * @param {string} timestamp
  */
 export function packed(timestamp) {
-  const [time, counter] = timestamp.split('.');
-  return BigInt(time) << 16n | BigInt(counter);
+  const [millis, counter] = timestamp.split('.');
+  return (BigInt(millis) << 16n) | BigInt(counter);
+}
+
+/** @param {number} millis */
+const fromMillis = (millis) => BigInt(millis) << 16n;
+
+/** @param {bigint} timestamp */
+const toMillis = (timestamp) => Number(timestamp >> 16n);
+
+/** @param {bigint} timestamp */
+function format(timestamp) {
+  return `${timestamp >> 16n}.${String(timestamp & 0xffffn).padStart(5, '0')}`;
+}
+
+/** @param {Iterable<bigint>} timestamps */
+function latest(timestamps) {
+  let result = 0n;
+  for (const timestamp of timestamps) {
+    if (timestamp > result) result = timestamp;
+  }
+  return result;
 }
 
 /**
- * Whether a node says that no further attempt can find out the outcome.
- * @param {unknown} result
+ * Returns whether a node says that no further attempt can find out the outcome.
+ * @param {unknown} error
  */
-export const isUnrepeatable = (result) => result instanceof UnknownOutcomeError && result.problem.repeatable === false;
+export function isUnrepeatable(error) {
+  return error instanceof UnknownOutcomeError && error.problem.repeatable === false;
+}
 
-const text = (/** @type {bigint} */ timestamp) => `${timestamp >> 16n}.${String(timestamp & 0xFFFFn).padStart(5, '0')}`;
-const latest = (/** @type {bigint[]} */ timestamps) => timestamps.reduce((one, other) => (one > other ? one : other), 0n);
-// Bun, Deno and Electron also claim to be Node, but have their own fetch.
-const isNode = ({ versions } = globalThis.process ?? {}) => versions?.node && !(versions.bun || versions.deno || versions.electron);
-
-/** The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock. */
+/** The source of one client's ids. Their time comes from the nodes, not from the wall clock. */
 export class WriteIds {
   knowsTime = false;
   name = '';
-  queues = new Queues();
-  fetchResends = !isNode();
-  #origin = 0;
-  #last = 0n;
+  #clockOffset = 0;
+  #lastTimestamp = 0n;
 
   /**
-   * The node read its clock at some moment since `sentAt`, so the estimate moves only as far as is needed to agree with that.
-   * @param {number} clusterMillis @param {number} sentAt
+   * Takes in a node's time. The node read its clock at some moment since `sentAt`, so the estimate
+   * moves only as far as is needed to agree with that.
+   * @param {number} clusterMillis
+   * @param {number} sentAt
    */
   hear(clusterMillis, sentAt) {
-    const earliest = clusterMillis - now();
-    this.#origin = this.knowsTime ? Math.max(earliest, Math.min(this.#origin, clusterMillis - sentAt)) : earliest;
+    const minOffset = clusterMillis - now();
+    const maxOffset = clusterMillis - sentAt;
+    const estimate = this.knowsTime ? this.#clockOffset : minOffset;
+    this.#clockOffset = Math.max(minOffset, Math.min(estimate, maxOffset));
     this.knowsTime = true;
-    // After the cluster's clocks were set back, births could repeat under the old name.
-    if (!this.name || Number(this.#last >> 16n) - this.millis() > 1000) [this.name, this.#last] = [randomHex(), 0n];
+    // After the cluster's clocks were set back, ids could repeat under the old name.
+    if (!this.name || toMillis(this.#lastTimestamp) - this.millis() > MAX_CLOCK_LEAD) {
+      this.name = randomHex();
+      this.#lastTimestamp = 0n;
+    }
   }
 
   millis() {
-    return Math.floor(this.#origin + now());
+    return Math.floor(this.#clockOffset + now());
   }
 
-  /** A timestamp that is later than `past`, and than all earlier ones. */
-  tick(past = 0n) {
-    return this.#last = latest([this.#last + 1n, past + 1n, BigInt(this.millis()) << 16n]);
+  /** Returns a timestamp that is later than `after`, and than all earlier ones. */
+  tick(after = 0n) {
+    this.#lastTimestamp = latest([this.#lastTimestamp + 1n, after + 1n, fromMillis(this.millis())]);
+    return this.#lastTimestamp;
   }
 }
 
-/** One write through all its attempts. It must be ended. A plain write has no condition, and is neither an add nor a take. */
-export class Write {
+/** One write through all its attempts. */
+export class RetryableWrite {
+  /**
+   * The client's running calls to this key. Their receipts must be kept.
+   * @type {ReadonlyMap<{ write?: RetryableWrite }, unknown> | undefined}
+   */
+  concurrentCalls;
+  #cluster;
   #ids;
-  #plain;
-  #deadline;
+  #hasWindows;
   #id = '';
   #birth = 0n;
-  #refusedIds;
-  #begunAt = 0;
-  #leastWindow = 0;
+  #idsLeft;
+  #attemptedAt = 0;
+  #minWindow = 0;
   /**
    * The attempts in doubt, oldest first, each with the end of its window or 0.
    * @type {Map<object, bigint>}
    */
-  #doubts = new Map();
+  #inDoubt = new Map();
 
-  /** @param {WriteIds} ids @param {{ key: string, plain: boolean }} operation @param {boolean} retry @param {number} deadline */
-  constructor(ids, { key, plain }, retry, deadline) {
-    this.#deadline = deadline;
-    this.#ids = ids;
-    this.#plain = plain && !ids.fetchResends;
-    this.#refusedIds = retry ? 0 : MAX_REFUSED_IDS;
-    this.turn = ids.queues.join(key, this, !plain);
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {import('./operations.js').Operation} operation
+   */
+  constructor(cluster, { plain }) {
+    this.#cluster = cluster;
+    this.#ids = cluster.writeIds;
+    this.#hasWindows = plain && !cluster.transport.mayResend;
+    this.#idsLeft = cluster.settings.retryWrites ? MAX_REFUSED_IDS : 0;
   }
 
-  inDoubt() {
-    return this.#doubts.size > 0;
+  get isInDoubt() {
+    return this.#inDoubt.size > 0;
   }
 
-  canRepeat() {
-    return this.#id !== '' || !this.inDoubt();
+  get canRepeat() {
+    return this.#id !== '' || !this.isInDoubt;
   }
 
-  /** The time until the last window closes. */
-  delay() {
-    const closes = latest([...this.#doubts.values()]);
-    return closes ? Math.max(0, Number(closes >> 16n) - this.#ids.millis()) : 0;
+  /** Returns the time until the last window closes. */
+  remainingWindow() {
+    const closes = latest(this.#inDoubt.values());
+    return closes ? Math.max(0, toMillis(closes) - this.#ids.millis()) : 0;
   }
 
   /**
-   * The fields of an attempt that is about to be sent.
-   * @param {object} attempt @param {number} window how long a healthy node may take to get to it
+   * Records an attempt that is about to be sent, and returns the fields that identify it.
+   * @param {object} attempt
+   * @param {object} limits
+   * @param {number} limits.window how long a healthy node may take to get to the write
+   * @param {number} limits.remaining the time until the call's deadline
    */
-  begin(attempt, window) {
-    if (!this.canRepeat()) throw new Error('A write without an id is never repeated. Report this bug');
-    const isNew = !this.inDoubt();
-    const opens = this.#ids.tick(latest([...this.#doubts.values()]));
-    if (isNew) {
-      this.#birth = this.#ids.knowsTime && this.#refusedIds < MAX_REFUSED_IDS ? opens : 0n;
-      this.#id = this.#birth ? `${text(opens)}-${this.#ids.name}` : '';
+  beginAttempt(attempt, { window, remaining }) {
+    if (!this.canRepeat)
+      throw new Error('A write without an id is never repeated. Report this bug');
+    const isFirst = !this.isInDoubt;
+    const opens = this.#ids.tick(latest(this.#inDoubt.values()));
+    if (isFirst) {
+      this.#birth = this.#ids.knowsTime && this.#idsLeft > 0 ? opens : 0n;
+      this.#id = this.#birth ? `${format(opens)}-${this.#ids.name}` : '';
     }
-    const wanted = Math.max(this.#leastWindow, window * 2 ** Math.min(this.#doubts.size, 2));
-    // A window beyond the deadline would only hold up the key's next write.
-    const length = Math.max(1, Math.ceil(Math.min(wanted, this.#deadline - now())));
-    const closes = this.#plain && this.#id ? ((opens >> 16n) + BigInt(length)) << 16n : 0n;
-    this.#doubts.set(attempt, closes);
-    this.#begunAt = now();
+    const wanted = Math.max(this.#minWindow, window * 2 ** Math.min(this.#inDoubt.size, 2));
+    // A window beyond the deadline would only hold up the key's next call.
+    const length = Math.max(1, Math.ceil(Math.min(wanted, remaining)));
+    const closes = this.#hasWindows && this.#id ? fromMillis(toMillis(opens) + length) : 0n;
+    this.#inDoubt.set(attempt, closes);
+    this.#attemptedAt = now();
     if (!this.#id) return undefined;
-    let oldest = this.#birth;
-    for (const other of /** @type {Set<Write>} */ (this.turn.members)) if (other.#birth && other.#birth < oldest) oldest = other.#birth;
-    const first = (isNew && !this.#ids.fetchResends) || undefined;
-    return { id: this.#id, done: text(oldest - 1n), first, ...closes > 0n && { window: `${text(opens)}-${text(closes)}` } };
-  }
 
-  /** @param {object} attempt */
-  refused(attempt) {
-    if (!(this.#id && this.#ids.fetchResends)) this.#doubts.delete(attempt);
+    /** @type {Json} */
+    const fields = { id: this.#id, done: format(this.#oldestBirth() - 1n) };
+    if (isFirst && !this.#cluster.transport.mayResend) fields.first = true;
+    if (closes) fields.window = `${format(opens)}-${format(closes)}`;
+    return fields;
   }
 
   /**
    * Returns whether this success ends the write.
-   * @param {object} attempt @param {string} timestamp
+   * @param {object} attempt
+   * @param {string} timestamp
    */
-  succeeded(attempt, timestamp) {
-    if (this.#plain && !this.#isLatest(attempt)) return false;
-    // A timestamp beyond the window is that of a round, which later writes of the key exceed anyway.
-    if (packed(timestamp) < (this.#doubts.get(attempt) ?? 0n)) this.#ids.tick(packed(timestamp));
-    this.#doubts.clear();
+  recordSuccess(attempt, timestamp) {
+    if (this.#hasWindows && !this.#isLatest(attempt)) return false;
+    const written = packed(timestamp);
+    // A timestamp beyond the window is that of a Paxos round, which later writes exceed anyway.
+    if (written < (this.#inDoubt.get(attempt) ?? 0n)) this.#ids.tick(written);
+    this.#inDoubt.clear();
     return true;
   }
 
   /**
-   * Returns whether this failure ends the write. Its outcome is then unknown if it is still in doubt.
-   * @param {object} attempt @param {import('./errors.js').KvorumError} failure
+   * Returns whether this failure ends the write. If the write is still in doubt, its outcome is
+   * then unknown.
+   * @param {object} attempt
+   * @param {KvorumError} error
    */
-  failed(attempt, failure) {
-    const { code } = failure;
+  recordFailure(attempt, error) {
     const isLatest = this.#isLatest(attempt);
-    if (failure instanceof UnknownOutcomeError) return isLatest && (!this.#id || isUnrepeatable(failure));
-    const badTime = this.#id !== '' && BAD_TIME.includes(code);
-    if (badTime) {
-      this.#refusedIds++;
-      this.#leastWindow = Math.min(2000, 2 * (now() - this.#begunAt));
+    if (error instanceof UnknownOutcomeError)
+      return isLatest && (!this.#id || isUnrepeatable(error));
+    const hasBadTime = this.#id !== '' && BAD_TIME_CODES.includes(error.code);
+    if (hasBadTime) {
+      this.#idsLeft--;
+      this.#minWindow = Math.min(MAX_LEARNED_WINDOW, 2 * (now() - this.#attemptedAt));
     }
-    if (badTime || failure instanceof UnavailableError) {
-      this.refused(attempt);
+    if (hasBadTime || error instanceof UnavailableError) {
+      this.#recordRefusal(attempt);
       return false;
     }
     // The refusal of a first attempt leaves no receipt, so a later attempt may still succeed.
     if (!isLatest) return false;
-    if (OF_EVERY_COPY.includes(failure.status)) this.#doubts.delete(attempt);
-    else this.refused(attempt);
-    if (this.#id && !this.inDoubt() && NO_IDS.includes(code)) {
-      this.#refusedIds = MAX_REFUSED_IDS;
+    if (PERMANENT_STATUSES.includes(error.status)) this.recordNotApplied(attempt);
+    else this.#recordRefusal(attempt);
+    if (this.#id && !this.isInDoubt && NO_IDS_CODES.includes(error.code)) {
+      this.#idsLeft = 0;
       return false;
     }
-    if (VERDICTS.includes(code)) this.#doubts.clear();
+    if (RECEIPT_CODES.includes(error.code)) this.#inDoubt.clear();
     return true;
+  }
+
+  /**
+   * Records that no copy of the attempt was applied.
+   * @param {object} attempt
+   */
+  recordNotApplied(attempt) {
+    this.#inDoubt.delete(attempt);
+  }
+
+  /**
+   * Calls back once no attempt of this finished write can undo the key's next one.
+   * @param {() => void} callback
+   */
+  afterWindows(callback) {
+    const proceed = () => {
+      if (this.isInDoubt) this.#ids.tick(latest(this.#inDoubt.values()));
+      callback();
+    };
+    const delay = this.remainingWindow();
+    if (delay > 0) this.#cluster.schedule(delay, proceed);
+    else proceed();
+  }
+
+  /** @param {object} attempt */
+  #recordRefusal(attempt) {
+    if (!this.#id || !this.#cluster.transport.mayResend) this.recordNotApplied(attempt);
   }
 
   /** @param {object} attempt */
   #isLatest(attempt) {
-    return attempt === [...this.#doubts.keys()].at(-1);
+    return attempt === [...this.#inDoubt.keys()].at(-1);
   }
 
-  end() {
-    const leave = () => {
-      this.#ids.tick(latest([...this.#doubts.values()]));
-      this.turn.leave();
-    };
-    if (this.delay()) after(this.delay(), leave, true);
-    else leave();
+  #oldestBirth() {
+    let oldest = this.#birth;
+    for (const { write } of this.concurrentCalls?.keys() ?? []) {
+      if (write && write.#birth && write.#birth < oldest) oldest = write.#birth;
+    }
+    return oldest;
   }
 }

@@ -1,27 +1,116 @@
+/** @import { Json, KvorumError } from './errors.js' */
+/** @import { Operation } from './operations.js' */
 /**
- * Runs one operation or fetches one page. An abort throws the signal's reason, unless a write may have been applied.
- * @param {Transport} transport @param {Operation | string} what @param {CallOptions} options
+ * @typedef {object} CallOptions
+ * @property {number} [timeout] the call's deadline in milliseconds, including failover
+ * @property {AbortSignal} [signal] aborts the call
  */
-export function send(transport: Transport, what: Operation | string, options: CallOptions, urgent?: boolean): Promise<Json | KvorumError>;
-export function run(transport: Transport, operation: Operation, options: CallOptions, urgent?: boolean): Promise<import("./operations.js").Entry | undefined>;
-export function whether(write: Promise<unknown>): Promise<boolean>;
+/**
+ * How a call or an attempt has ended. A missing key has neither a document nor an error.
+ * @typedef {object} Result
+ * @property {Json} [document] the node's response
+ * @property {string} [text] the document as the node wrote it
+ * @property {KvorumError} [error]
+ */
+/**
+ * The queue or batch that a call is in.
+ * @typedef {object} Stage
+ * @property {number} servedAt when a node last served one of its calls
+ * @property {(call: Call) => void} remove is told when the call has ended
+ * @property {() => UnavailableError | undefined} [describeFailure]
+ */
+export const CALL_OPTIONS: string[];
+/**
+ * One operation, or one page of a list. A call passes from its key's queue through an outbox into a
+ * batch, and keeps its own deadline, signal and result throughout.
+ */
 export class Call {
     /**
-     * @param {Transport} transport @param {(Operation | string)[]} what @param {CallOptions} options
-     * @param {boolean} urgent whether it does not wait for one of the client's connections
+     * @param {import('./cluster.js').Cluster} cluster
+     * @param {object} request
+     * @param {Operation} [request.operation]
+     * @param {string} [request.path] the page to get, if there is no operation
+     * @param {object} [request.part] the part of an explicit batch that the operation belongs to
+     * @param {CallOptions} options
      */
-    constructor(transport: Transport, what: (Operation | string)[], { timeout, signal }: CallOptions, urgent?: boolean);
-    /** Whether a node has sent a result for each request, even if these were failures. */
-    answered: boolean;
-    /** The result of each request. */
-    run(): Promise<(Json | KvorumError)[]>;
+    constructor(cluster: import("./cluster.js").Cluster, { operation, path, part }: {
+        operation?: Operation | undefined;
+        path?: string | undefined;
+        part?: object | undefined;
+    }, { timeout, signal }: CallOptions);
+    isDone: boolean;
+    /** Whether a node has sent a result for this call, even if that was a failure. */
+    wasAnswered: boolean;
+    /** Whether the call has ended for another reason than an outage, a timeout or an abort. */
+    wasServed: boolean;
+    /**
+     * Is called when the call has ended.
+     * @type {(() => void) | undefined}
+     */
+    onDone: (() => void) | undefined;
+    operation: Operation | undefined;
+    path: string | undefined;
+    part: object | undefined;
+    bytes: number;
+    write: RetryableWrite | undefined;
+    deadline: Deadline;
+    /** Never rejects. */
+    get result(): Promise<Result>;
+    /** @param {Stage} stage */
+    moveTo(stage: Stage): void;
+    /**
+     * Ends the call if this result of one attempt decides it.
+     * @param {object} attempt
+     * @param {Result} result
+     */
+    receive(attempt: object, result: Result): void;
+    /** Fails the call with a summary of its attempts. */
+    giveUp(): void;
+    /** @param {Result} result */
+    finish(result: Result): void;
     #private;
 }
 export type CallOptions = {
-    timeout?: number;
-    signal?: AbortSignal;
+    /**
+     * the call's deadline in milliseconds, including failover
+     */
+    timeout?: number | undefined;
+    /**
+     * aborts the call
+     */
+    signal?: AbortSignal | undefined;
 };
-import type { Transport } from './transport.js';
+/**
+ * How a call or an attempt has ended. A missing key has neither a document nor an error.
+ */
+export type Result = {
+    /**
+     * the node's response
+     */
+    document?: Json | undefined;
+    /**
+     * the document as the node wrote it
+     */
+    text?: string | undefined;
+    error?: KvorumError | undefined;
+};
+/**
+ * The queue or batch that a call is in.
+ */
+export type Stage = {
+    /**
+     * when a node last served one of its calls
+     */
+    servedAt: number;
+    /**
+     * is told when the call has ended
+     */
+    remove: (call: Call) => void;
+    describeFailure?: (() => UnavailableError | undefined) | undefined;
+};
 import type { Operation } from './operations.js';
+import { RetryableWrite } from './writes.js';
+import { Deadline } from './deadline.js';
 import type { Json } from './errors.js';
-import { KvorumError } from './errors.js';
+import type { KvorumError } from './errors.js';
+import { UnavailableError } from './errors.js';

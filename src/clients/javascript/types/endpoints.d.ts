@@ -1,24 +1,40 @@
-/** @param {string | string[]} given @param {boolean} tls whether host:port means HTTPS */
-export function parseEndpoints(given: string | string[], tls: boolean): string[];
+/**
+ * Returns the first of the endpoints with the lowest rank.
+ * @param {Endpoint[]} endpoints
+ */
+export function healthiest(endpoints: Endpoint[]): Endpoint;
+/**
+ * Returns the distinct base URLs.
+ * @param {string | string[]} endpoints
+ * @param {'http' | 'https'} defaultScheme
+ */
+export function parseEndpoints(endpoints: string | string[], defaultScheme: "http" | "https"): string[];
+/** Calls prefer the endpoint with the lowest rank. */
+export const Rank: Readonly<{
+    HEALTHY: 0;
+    AVOIDED: 1;
+    SICK: 2;
+    UNRESPONSIVE: 3;
+}>;
 export class Endpoint {
     /** @param {string} url */
     constructor(url: string);
-    silent: boolean;
-    saysSick: boolean;
-    probing: boolean;
-    heardAt: number;
+    isUnresponsive: boolean;
+    /** Whether the node has reported itself as sick. */
+    isSick: boolean;
+    isBeingProbed: boolean;
+    respondedAt: number;
     probedAt: number;
     overloadedAt: number;
     url: string;
-    /** 0 if it is healthy, and higher the worse it is. */
-    rank(): number;
-    /** The time within which it should answer. Nodes need about 200 ms to route around an unresponsive peer. */
-    patience(): number;
-    heard(): void;
-    /** @param {number} took */
-    served(took: number): void;
-    /** A node can pass probes while it fails calls, so the time doubles if it fails again soon. */
+    /** @returns {number} */
+    get rank(): number;
+    /** The time within which the node should respond. */
+    get latencyLimit(): number;
+    recordResponse(): void;
+    /** @param {number} latency */
+    recordLatency(latency: number): void;
+    /** A node can pass probes while it fails calls, so the backoff doubles if it fails again soon. */
     avoid(): void;
     #private;
 }
-export function best(endpoints: Endpoint[]): Endpoint;

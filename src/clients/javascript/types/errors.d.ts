@@ -1,20 +1,43 @@
-/** @param {Json} problem @param {boolean} write @returns {KvorumError} */
-export function failureOf(problem: Json, write: boolean): KvorumError;
 /**
- * A response that no node wrote counts as an outage, unless it rejects the size of the request.
- * @param {number} status @param {boolean} write @returns {KvorumError}
+ * Returns whether a node wrote this document. The errors of API gateways have a "code" too.
+ * @param {any} document
  */
-export function proxyFailure(status: number, write: boolean): KvorumError;
+export function isProblem(document: any): boolean;
 /**
- * A misspelt condition must not become an unconditional write. A bad signal must fail before its call joins a queue.
- * @param {Json} options @param {string[]} known
+ * @param {Json} problem
+ * @returns {KvorumError}
  */
-export function checkOptions(options: Json, known: string[]): void;
+export function nodeError(problem: Json, { isWrite }?: {
+    isWrite?: boolean | undefined;
+}): KvorumError;
+/**
+ * A response that no node wrote counts as an outage, unless it rejects the request's size.
+ * @param {number} status
+ * @returns {KvorumError}
+ */
+export function proxyError(status: number, { isWrite }?: {
+    isWrite?: boolean | undefined;
+}): KvorumError;
+export function closedError(): RejectedError;
+/**
+ * @param {string} subject
+ * @param {number} limit
+ */
+export function tooLargeError(subject: string, limit: number): RejectedError;
+/**
+ * Returns whether a conditional write was applied, instead of throwing for its condition.
+ * @param {Promise<unknown>} write
+ */
+export function wasApplied(write: Promise<unknown>): Promise<boolean>;
 /** @typedef {Record<string, any>} Json */
 /** A failed call. A write may have been applied only if the error is an UnknownOutcomeError. */
 export class KvorumError extends Error {
-    /** @param {string} detail @param {Json} [problem] @param {ErrorOptions} [options] */
-    constructor(detail: string, problem?: Json, options?: ErrorOptions);
+    /**
+     * @param {string} message
+     * @param {Json} [problem]
+     * @param {ErrorOptions} [options]
+     */
+    constructor(message: string, problem?: Json, options?: ErrorOptions);
     /** The node's problem document. */
     problem: Json;
     /** @type {string} */
@@ -47,7 +70,7 @@ export class SiblingsError extends KvorumError {
 /** The write was sent but not confirmed. It may have been applied, or may still be. */
 export class UnknownOutcomeError extends KvorumError {
 }
-export function isProblem(document: any): boolean;
-export function closed(): RejectedError;
-export function tooLarge(what: string, limit: number): RejectedError;
+/** A request got no complete response. Applications never see this error. */
+export class ConnectionError extends Error {
+}
 export type Json = Record<string, any>;

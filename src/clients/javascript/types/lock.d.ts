@@ -1,15 +1,20 @@
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
 export class FencedLock {
-    /** @param {Transport} transport @param {string} name @param {LockOptions} options */
-    static acquire(transport: Transport, name: string, options: LockOptions): Promise<FencedLock>;
-    /** @param {Transport} transport @param {string} name @param {LockOptions} options */
-    constructor(transport: Transport, name: string, { lease, margin, atLeast, holder }: LockOptions);
+    /**
+     * @param {import('./dispatcher.js').Dispatcher} dispatcher
+     * @param {import('./lease.js').Lease} lease
+     * @param {{ onReleased(): void, onLost(): void }} listener
+     */
+    constructor(dispatcher: import("./dispatcher.js").Dispatcher, lease: import("./lease.js").Lease, listener: {
+        onReleased(): void;
+        onLost(): void;
+    });
     name: string;
     /** The fencing token, which is greater than that of every earlier holder. */
     get token(): bigint;
     /** Aborts when the lock is lost, with a KvorumError as its reason. */
     get signal(): AbortSignal;
-    /** Whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+    /** Returns whether the lease is still valid, by the clocks alone. Once false, it stays false. */
     isHeld(): boolean;
     /**
      * Resolves with the reason when the lock is lost, and never after close().
@@ -23,12 +28,3 @@ export class FencedLock {
     [Symbol.asyncDispose](): Promise<void>;
     #private;
 }
-export type LockOptions = {
-    maxWait?: number;
-    lease?: number;
-    margin?: number;
-    atLeast?: number;
-    holder?: string;
-    signal?: AbortSignal;
-};
-import type { Transport } from './transport.js';

@@ -1,23 +1,56 @@
-/** A read-only map of the keys with a prefix to their values, which a watch keeps current. It hands out copies. */
-export class Mirror {
-    /** @param {import('./transport.js').Transport} transport @param {string} prefix @param {MirrorOptions} options */
-    static open(transport: import("./transport.js").Transport, prefix: string, options: MirrorOptions): Promise<Mirror>;
-    /** @param {Follower} follower @param {MirrorOptions} options */
-    constructor(follower: Follower, options: MirrorOptions);
-    /** @param {string} key */
-    get(key: string): any;
-    /** @param {string} key */
-    getEntry(key: string): Entry | undefined;
+/** @import { Subscription } from './subscription.js' */
+/**
+ * A mirror that is not current has a reason, and catches up by itself unless it has ended.
+ * @typedef {{ isCurrent: boolean, hasEnded: boolean, reason: string }} MirrorStatus
+ */
+/**
+ * @template [T=any]
+ * @typedef {object} MirrorOptions
+ * @property {(key: string, entry: Entry<T> | undefined) => unknown} [onChange]
+ * @property {(status: MirrorStatus) => unknown} [onStatus]
+ * @property {number} [maxBytes] the size at which the mirror ends; by default 256 MiB
+ * @property {number} [timeout] how long the loading may stall
+ * @property {AbortSignal} [signal] ends the mirror
+ */
+export const MIRROR_OPTIONS: string[];
+/**
+ * A read-only map of the keys with a prefix, which a watch keeps current. It hands out copies.
+ * @template [T=any]
+ */
+export class Mirror<T = any> {
+    /**
+     * @param {Subscription} subscription
+     * @param {MirrorOptions} options
+     */
+    static open(subscription: Subscription, options: MirrorOptions): Promise<Mirror<any>>;
+    /**
+     * @param {Subscription} subscription
+     * @param {MirrorOptions} options
+     */
+    constructor(subscription: Subscription, options: MirrorOptions);
+    get size(): number;
     /** @param {string} key */
     has(key: string): boolean;
-    get size(): number;
+    /** @param {string} key */
+    get(key: string): T | undefined;
+    /**
+     * @param {string} key
+     * @returns {Entry<T> | undefined}
+     */
+    getEntry(key: string): Entry<T> | undefined;
+    /** @returns {IterableIterator<string>} */
+    keys(): IterableIterator<string>;
+    /** @returns {IterableIterator<T>} */
+    values(): IterableIterator<T>;
+    /** @returns {IterableIterator<[string, T]>} */
+    entries(): IterableIterator<[string, T]>;
     isCurrent(): boolean;
     /** @returns {MirrorStatus} */
     status(): MirrorStatus;
     /** Ends the watch. The keys remain readable. */
     close(): void;
-    /** @returns {IterableIterator<[string, any]>} */
-    [Symbol.iterator](): IterableIterator<[string, any]>;
+    [Symbol.iterator](): IterableIterator<[string, T]>;
+    [Symbol.asyncDispose](): Promise<void>;
     #private;
 }
 /**
@@ -28,10 +61,21 @@ export type MirrorStatus = {
     hasEnded: boolean;
     reason: string;
 };
-export type MirrorOptions = import("./call.js").CallOptions & {
-    onChange?: (key: string, entry: Entry | undefined) => unknown;
-    onStatus?: (status: MirrorStatus) => unknown;
-    maxBytes?: number;
+export type MirrorOptions<T = any> = {
+    onChange?: ((key: string, entry: Entry<T> | undefined) => unknown) | undefined;
+    onStatus?: ((status: MirrorStatus) => unknown) | undefined;
+    /**
+     * the size at which the mirror ends; by default 256 MiB
+     */
+    maxBytes?: number | undefined;
+    /**
+     * how long the loading may stall
+     */
+    timeout?: number | undefined;
+    /**
+     * ends the mirror
+     */
+    signal?: AbortSignal | undefined;
 };
-import { Entry } from './operations.js';
-import { Follower } from './watch.js';
+import { Entry } from './entry.js';
+import type { Subscription } from './subscription.js';

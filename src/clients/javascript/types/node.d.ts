@@ -1,18 +1,11 @@
 export * from "./index.js";
-/**
- * @typedef {object} FileSettings
- * @property {string} [tokenFile] a file with the token, which is read again once a second
- * @property {string} [authorities] a PEM file with the trusted CAs
- * @property {string | [string, string]} [certificate] a PEM file with the client certificate and its key, or one for each
- */
-/** A client of a Kvorum cluster. It connects lazily. */
+/** A client of a Kvorum cluster. It connects lazily. Durations are milliseconds. */
 export class Kvorum extends PortableKvorum {
     /**
      * @param {string | string[]} [endpoints] the nodes, such as 'kv1:8080,kv2:8080'
-     * @param {import('./client.js').Settings & FileSettings} [settings]
+     * @param {import('./settings.js').Settings & FileSettings} [settings]
      */
-    constructor(endpoints?: string | string[], { tokenFile, authorities, certificate, ...settings }?: import("./client.js").Settings & FileSettings);
-    #private;
+    constructor(endpoints?: string | string[], settings?: import("./settings.js").Settings & FileSettings);
 }
 export type FileSettings = {
     /**
@@ -24,7 +17,8 @@ export type FileSettings = {
      */
     authorities?: string | undefined;
     /**
-     * a PEM file with the client certificate and its key, or one for each
+     * a PEM file with the client certificate and
+     * its key, or one file for each
      */
     certificate?: string | [string, string] | undefined;
 };

@@ -1,90 +1,167 @@
-/** @param {unknown} value @returns {Json} */
-export function encode(value: unknown): Json;
-/** @import { Json } from './errors.js' */
-/** @typedef {{ r?: number | string, linearizable?: boolean }} ReadOptions */
-/** @typedef {{ ttl?: number, expires?: Date, w?: number | string }} ExpiryOptions */
-/** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
 /**
- * @typedef {ExpiryOptions & {
- *   keepTtl?: boolean, ifMatch?: string, ifAbsent?: boolean, ifPresent?: boolean, context?: string, contentType?: string
- * }} WriteOptions
+ * @param {string} key
+ * @param {EncodedValue} value
+ * @param {WriteOptions} options
  */
+export function putEncoded(key: string, value: EncodedValue, options: WriteOptions): Operation;
+/** @import { Result } from './call.js' */
+/** @import { EncodedValue } from './entry.js' */
+/** @import { Json } from './errors.js' */
+/**
+ * @typedef {object} ReadOptions
+ * @property {number | string} [r] how many replicas must respond, such as 2 or 'all'
+ * @property {boolean} [linearizable] whether the read is ordered with conditional writes
+ */
+/**
+ * @typedef {object} ExpiryOptions
+ * @property {number} [ttl] the value's lifetime in milliseconds
+ * @property {Date} [expires] when the value expires
+ * @property {number | string} [w] how many replicas must store the write, such as 2 or 'all'
+ */
+/**
+ * @typedef {object} VersionOptions
+ * @property {boolean} [keepTtl] keep the expiry of the current value
+ * @property {string} [ifMatch] write only if the value has this ETag
+ * @property {boolean} [ifAbsent] write only if the key has no value
+ * @property {boolean} [ifPresent] write only if the key has a value
+ * @property {string} [context] the context of the siblings that this write replaces
+ * @property {string} [contentType] the media type of a string or of bytes
+ */
+/** @typedef {ExpiryOptions & VersionOptions} WriteOptions */
+/** @typedef {ExpiryOptions & { min?: number | bigint, max?: number | bigint }} AddOptions */
+export const READ_OPTIONS: string[];
 export const EXPIRY_OPTIONS: string[];
-/** A key with its value. There are several siblings only in a cluster that keeps concurrent writes. */
-export class Entry {
-    /** @param {Json} answer */
-    constructor(answer: Json);
-    /** @type {string} */
-    key: string;
-    /** @type {any[]} */
-    siblings: any[];
-    /** @type {string | undefined} */
-    etag: string | undefined;
-    expires: Date | undefined;
-    /** @type {string | undefined} */
-    contentType: string | undefined;
-    /** @type {string | undefined} */
-    timestamp: string | undefined;
-    /** @type {string | undefined} */
-    context: string | undefined;
-    /** The only value, or undefined if a watch did not ask for values. Reading it throws SiblingsError if there are several. */
-    value: any;
-}
-/** One request of a batch. Create it with the static methods, which take the arguments of the client's methods. */
+export const ADD_OPTIONS: string[];
+export const WRITE_OPTIONS: string[];
+/** One request of a batch. The static methods take the arguments of the client's methods. */
 export class Operation {
-    /** @param {string} key @param {ReadOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {ReadOptions} [options]
+     */
     static get(key: string, options?: ReadOptions): Operation;
-    /** @param {string} key @param {unknown} value @param {WriteOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {unknown} value
+     * @param {WriteOptions} [options]
+     */
     static put(key: string, value: unknown, options?: WriteOptions): Operation;
-    /** @param {string} key @param {WriteOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {WriteOptions} [options]
+     */
     static delete(key: string, options?: WriteOptions): Operation;
-    /** @param {string} key @param {WriteOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {WriteOptions} [options]
+     */
     static expire(key: string, options?: WriteOptions): Operation;
-    /** @param {string} key @param {number | bigint} [amount] @param {AddOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {number | bigint} [amount]
+     * @param {AddOptions} [options]
+     */
     static add(key: string, amount?: number | bigint, options?: AddOptions): Operation;
-    /** @param {string} key @param {WriteOptions} [options] */
+    /**
+     * @param {string} key
+     * @param {WriteOptions} [options]
+     */
     static take(key: string, options?: WriteOptions): Operation;
-    /** @param {'get' | 'put' | 'delete' | 'patch'} op @param {string} key @param {Json} fields */
-    constructor(op: "get" | "put" | "delete" | "patch", key: string, fields: Json);
+    /**
+     * @param {'get' | 'put' | 'delete' | 'patch'} op
+     * @param {string} key
+     * @param {Json} fields
+     * @param {EncodedValue} [value]
+     */
+    constructor(op: "get" | "put" | "delete" | "patch", key: string, fields: Json, value?: EncodedValue);
     op: "get" | "put" | "delete" | "patch";
     key: string;
+    /** The operation as a line of NDJSON. */
     line: string;
     bytes: number;
-    /** Whether it has no condition, and is neither an add nor a take. */
+    /** Whether the operation has no condition, and is neither an add nor a take. */
     plain: boolean;
-    yieldsEntry: boolean;
+    /**
+     * Returns the entry that was read, written or taken, or throws the result's error.
+     * @param {Result} result
+     * @returns {Entry | undefined}
+     */
+    toEntry({ document, error }: Result): Entry | undefined;
+    #private;
 }
 /** What became of one operation of a batch. A missing key is not a failure. */
 export class Outcome {
-    /** @param {Operation} operation @param {Json | KvorumError} result */
-    constructor(operation: Operation, result: Json | KvorumError);
+    /**
+     * @param {Operation} operation
+     * @param {Result} result
+     */
+    constructor(operation: Operation, { document, error }: Result);
     key: string;
-    failure: KvorumError | undefined;
+    failure: import("./errors.js").KvorumError | undefined;
     succeeded: boolean;
-    /** The entry that was read, written or taken; undefined after a delete, or if there was no value. Throws the failure, if any. */
-    get entry(): Entry | undefined;
+    /**
+     * The entry that was read, written or taken. It is undefined after a delete, or if there was no
+     * value. Reading it throws the failure, if any.
+     */
+    get entry(): Entry<any> | undefined;
     #private;
 }
 export type ReadOptions = {
-    r?: number | string;
-    linearizable?: boolean;
+    /**
+     * how many replicas must respond, such as 2 or 'all'
+     */
+    r?: string | number | undefined;
+    /**
+     * whether the read is ordered with conditional writes
+     */
+    linearizable?: boolean | undefined;
 };
 export type ExpiryOptions = {
-    ttl?: number;
-    expires?: Date;
-    w?: number | string;
+    /**
+     * the value's lifetime in milliseconds
+     */
+    ttl?: number | undefined;
+    /**
+     * when the value expires
+     */
+    expires?: Date | undefined;
+    /**
+     * how many replicas must store the write, such as 2 or 'all'
+     */
+    w?: string | number | undefined;
 };
+export type VersionOptions = {
+    /**
+     * keep the expiry of the current value
+     */
+    keepTtl?: boolean | undefined;
+    /**
+     * write only if the value has this ETag
+     */
+    ifMatch?: string | undefined;
+    /**
+     * write only if the key has no value
+     */
+    ifAbsent?: boolean | undefined;
+    /**
+     * write only if the key has a value
+     */
+    ifPresent?: boolean | undefined;
+    /**
+     * the context of the siblings that this write replaces
+     */
+    context?: string | undefined;
+    /**
+     * the media type of a string or of bytes
+     */
+    contentType?: string | undefined;
+};
+export type WriteOptions = ExpiryOptions & VersionOptions;
 export type AddOptions = ExpiryOptions & {
     min?: number | bigint;
     max?: number | bigint;
 };
-export type WriteOptions = ExpiryOptions & {
-    keepTtl?: boolean;
-    ifMatch?: string;
-    ifAbsent?: boolean;
-    ifPresent?: boolean;
-    context?: string;
-    contentType?: string;
-};
+import type { EncodedValue } from './entry.js';
+import type { Result } from './call.js';
+import { Entry } from './entry.js';
 import type { Json } from './errors.js';
-import { KvorumError } from './errors.js';

@@ -1,20 +1,63 @@
-/** @param {string} name @param {unknown} duration */
-export function millis(name: string, duration: unknown, least?: number): number;
 /**
- * Calls the listener when the signal aborts, unless the result was called. Node would warn of many listeners on one signal.
- * @param {AbortSignal | undefined} signal @param {() => void} listener
+ * Returns a delay that doubles with each attempt. Jitter keeps competing clients out of step.
+ * @param {number} attempt
+ * @param {{ initial: number, max: number }} limits
+ */
+export function backoff(attempt: number, { initial, max }: {
+    initial: number;
+    max: number;
+}): number;
+/**
+ * Starts a timer. Without `ref`, the timer does not keep the process alive.
+ * @param {number} delay
+ * @param {() => void} callback
+ * @returns {() => void} a function that cancels the timer
+ */
+export function startTimer(delay: number, callback: () => void, { ref }?: {
+    ref?: boolean | undefined;
+}): () => void;
+/**
+ * Calls the listener once the signal has aborted. All listeners of a signal share one event
+ * listener, because Node warns about more than ten.
+ * @param {AbortSignal | undefined} signal
+ * @param {() => void} listener
+ * @returns {() => void} a function that removes the listener
  */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void;
 /**
- * A timer, which does not keep the process alive if it runs in the background. The result cancels it.
- * @param {number} delay @param {() => void} then
+ * Runs the work with a signal that aborts when any of the given ones does. Unlike
+ * AbortSignal.any(), this leaves nothing behind on a long-lived signal.
+ * @template T
+ * @param {(AbortSignal | undefined)[]} signals
+ * @param {(signal: AbortSignal) => Promise<T>} work
  */
-export function after(delay: number, then: () => void, background?: boolean): () => void;
+export function withAnySignal<T>(signals: (AbortSignal | undefined)[], work: (signal: AbortSignal) => Promise<T>): Promise<T>;
 /**
- * Says whether the promise settled within the time. Without a promise, it sleeps. Throws the signal's reason if that aborts first.
- * @param {Promise<unknown> | null} promise @param {number} limit @param {AbortSignal} [signal]
- * @returns {Promise<boolean>}
+ * Returns whether the promise settled in time. Throws the signal's reason after an abort.
+ * @param {Promise<unknown> | null} promise
+ * @param {number} timeout
+ * @param {{ signal?: AbortSignal, ref?: boolean }} [options]
  */
-export function wait(promise: Promise<unknown> | null, limit: number, signal?: AbortSignal, background?: boolean): Promise<boolean>;
+export function wait(promise: Promise<unknown> | null, timeout: number, { signal, ref }?: {
+    signal?: AbortSignal;
+    ref?: boolean;
+}): Promise<boolean>;
+/**
+ * @param {number} delay
+ * @param {{ signal?: AbortSignal, ref?: boolean }} options
+ */
+export function sleep(delay: number, options: {
+    signal?: AbortSignal;
+    ref?: boolean;
+}): Promise<void>;
 export function now(): number;
-export function backoff(attempt: number, first: number, longest: number): number;
+/**
+ * Stands in for Promise.withResolvers(), which Node 20 lacks.
+ * @template [T=void]
+ */
+export class Deferred<T = void> {
+    /** @type {(value: T) => void} */
+    resolve: (value: T) => void;
+    /** @type {Promise<T>} */
+    promise: Promise<T>;
+}

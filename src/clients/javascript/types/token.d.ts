@@ -1,11 +1,22 @@
-/** @param {unknown} token */
-export function checkedToken(token: unknown): string;
-/** A fixed token, or one that a function supplies once it is a second old or was rejected. */
+/**
+ * An HTTP library could quote an invalid header in its error.
+ * @param {unknown} token
+ */
+export function checkToken(token: unknown): string;
+/** A fixed token, or one that is refreshed in the background once it is old or was rejected. */
 export class Token {
-    /** @param {string | (() => string | Promise<string>) | undefined} token */
-    constructor(token: string | (() => string | Promise<string>) | undefined);
-    rejected(): void;
-    /** @returns {Promise<Record<string, string>>} */
-    headers(): Promise<Record<string, string>>;
+    /** @param {string | TokenSupplier | undefined} token */
+    constructor(token: string | TokenSupplier | undefined);
+    /**
+     * Starts a refresh if one is due.
+     * @param {AbortSignal} signal
+     * @returns {Promise<unknown> | undefined} what a request has to wait for, if anything
+     */
+    prepare(signal: AbortSignal): Promise<unknown> | undefined;
+    /** @returns {Record<string, string>} */
+    headers(): Record<string, string>;
+    /** @param {string | undefined} authorization the header that a node has rejected */
+    invalidate(authorization: string | undefined): void;
     #private;
 }
+export type TokenSupplier = () => string | Promise<string>;

@@ -1,80 +1,149 @@
-/** @import { CallOptions } from './call.js' */
-/** @import { Transport } from './transport.js' */
-/** @typedef {CallOptions & { exact?: boolean, state?: boolean, values?: boolean, since?: string }} FollowOptions */
-/** @typedef {FollowOptions & { allEvents?: boolean }} WatchOptions */
 /**
- * A put, delete or expire has a key, a put has an entry with its value, and a stale has a problem. A watch can resume from any id.
- * @typedef {object} WatchEvent
- * @property {'put' | 'delete' | 'expire' | 'resync' | 'synced' | 'stale'} type
- * @property {string} [key]
- * @property {Entry} [entry]
- * @property {any} [value]
- * @property {string} [id]
- * @property {KvorumError} [problem]
+ * Returns undefined for a type that this client does not know.
+ * @param {ServerSentEvent} event
+ * @returns {WatchEvent | undefined}
  */
-/** A node says at least every 5 seconds whether the watch is current. */
-export const SILENCE: 15000;
-/** Parses server-sent events. Their lines end only at CR and LF, and not at U+2028 and its like in a value. */
+export function toWatchEvent({ name: type, data, id }: ServerSentEvent): WatchEvent | undefined;
+/**
+ * @param {() => Subscription} subscribe its errors reject the result
+ * @returns {PendingWatch}
+ */
+export function openWatch(subscribe: () => Subscription): PendingWatch;
+/** @import { KvorumError } from './errors.js' */
+/** @import { Subscription } from './subscription.js' */
+/**
+ * @typedef {object} WatchOptions
+ * @property {boolean} [state] begin with the existing keys
+ * @property {boolean} [values] whether puts have their values; true by default
+ * @property {boolean} [exact] watch one key instead of a prefix
+ * @property {boolean} [allEvents] also yield each synced and stale event
+ * @property {string} [since] resume after the event with this id
+ * @property {number} [timeout] how long the watch may take to begin
+ * @property {AbortSignal} [signal] ends the watch with its reason
+ */
+/** @typedef {{ entry?: undefined, value?: undefined }} NoValue */
+/**
+ * A change, or news about the watch itself. A watch can resume from any id.
+ * @template [T=any]
+ * @typedef {{ id?: string } & (
+ *   | { type: 'put', key: string, entry: Entry<T>, value: T, problem?: undefined }
+ *   | { type: 'delete' | 'expire', key: string, problem?: undefined } & NoValue
+ *   | { type: 'resync' | 'synced', key?: undefined, problem?: undefined } & NoValue
+ *   | { type: 'stale', key?: undefined, problem: KvorumError } & NoValue
+ * )} WatchEvent
+ */
+/**
+ * A watch that is beginning. Await it, or iterate over it at once.
+ * @template [T=any]
+ * @typedef {Promise<Watch<T>> & AsyncIterable<WatchEvent<T>> & AsyncDisposable & { close(): void }}
+ *   PendingWatch
+ */
+/** @typedef {{ name: string, data: string, id: string | undefined }} ServerSentEvent */
+export const WATCH_OPTIONS: string[];
+/** Parses server-sent events. Their lines end only at CR and LF, not at U+2028 in a value. */
 export class EventParser {
     /** @param {number} limit */
     constructor(limit: number);
     /**
-     * Yields each event that the piece completes.
-     * @param {string} piece
+     * Yields each event that the chunk completes.
+     * @param {string} chunk
      */
-    add(piece: string): Generator<{
-        name: string;
-        data: string;
-        id: string | undefined;
-    }, void, unknown>;
+    add(chunk: string): Generator<ServerSentEvent, void, unknown>;
     #private;
 }
-/** Reads a watch's events from one node after another, as fast as they are asked for. */
-export class Follower {
-    /** @param {Transport} transport @param {string} prefix @param {FollowOptions} options */
-    constructor(transport: Transport, prefix: string, options: FollowOptions);
-    /** Aborts when the watch has ended, with null as the reason if it or its client was closed. */
-    signal: AbortSignal;
-    /** @param {unknown} [failure] */
-    stop(failure?: unknown): void;
-    /** The next event, or undefined once the watch was closed. */
-    next(): Promise<WatchEvent | undefined>;
-    /** The next event that is not stale. The watch fails if none comes within its timeout. */
-    progress(): Promise<WatchEvent>;
-    #private;
-}
-/** The events of a watch that has begun. Leaving a `for await` closes it. */
-export class Watch {
-    /** @param {Follower} follower @param {WatchEvent | undefined} first @param {WatchOptions} options */
-    constructor(follower: Follower, first: WatchEvent | undefined, options: WatchOptions);
-    /** @returns {Promise<IteratorResult<WatchEvent, undefined>>} */
-    next(): Promise<IteratorResult<WatchEvent, undefined>>;
+/**
+ * The events of a watch that has begun. Leaving a `for await` closes the watch.
+ * @template [T=any]
+ */
+export class Watch<T = any> {
+    /**
+     * @param {Subscription} subscription
+     * @param {WatchEvent | undefined} first
+     * @param {WatchOptions} options
+     */
+    constructor(subscription: Subscription, first: WatchEvent | undefined, options: WatchOptions);
+    /** @returns {Promise<IteratorResult<WatchEvent<T>, undefined>>} */
+    next(): Promise<IteratorResult<WatchEvent<T>, undefined>>;
+    /**
+     * Closes the watch at once. A generator would first wait for its next event.
+     * @returns {Promise<IteratorResult<WatchEvent<T>, undefined>>}
+     */
+    return(): Promise<IteratorResult<WatchEvent<T>, undefined>>;
     close(): void;
-    /** @returns {AsyncIterableIterator<WatchEvent>} */
-    [Symbol.asyncIterator](): AsyncIterableIterator<WatchEvent>;
+    /** @returns {AsyncIterableIterator<WatchEvent<T>>} */
+    [Symbol.asyncIterator](): AsyncIterableIterator<WatchEvent<T>>;
+    [Symbol.asyncDispose](): Promise<void>;
     #private;
 }
-export type FollowOptions = CallOptions & {
-    exact?: boolean;
-    state?: boolean;
-    values?: boolean;
-    since?: string;
+export type WatchOptions = {
+    /**
+     * begin with the existing keys
+     */
+    state?: boolean | undefined;
+    /**
+     * whether puts have their values; true by default
+     */
+    values?: boolean | undefined;
+    /**
+     * watch one key instead of a prefix
+     */
+    exact?: boolean | undefined;
+    /**
+     * also yield each synced and stale event
+     */
+    allEvents?: boolean | undefined;
+    /**
+     * resume after the event with this id
+     */
+    since?: string | undefined;
+    /**
+     * how long the watch may take to begin
+     */
+    timeout?: number | undefined;
+    /**
+     * ends the watch with its reason
+     */
+    signal?: AbortSignal | undefined;
 };
-export type WatchOptions = FollowOptions & {
-    allEvents?: boolean;
+export type NoValue = {
+    entry?: undefined;
+    value?: undefined;
 };
 /**
- * A put, delete or expire has a key, a put has an entry with its value, and a stale has a problem. A watch can resume from any id.
+ * A change, or news about the watch itself. A watch can resume from any id.
  */
-export type WatchEvent = {
-    type: "put" | "delete" | "expire" | "resync" | "synced" | "stale";
-    key?: string | undefined;
-    entry?: Entry | undefined;
-    value?: any;
-    id?: string | undefined;
-    problem?: KvorumError | undefined;
+export type WatchEvent<T = any> = {
+    id?: string;
+} & ({
+    type: "put";
+    key: string;
+    entry: Entry<T>;
+    value: T;
+    problem?: undefined;
+} | ({
+    type: "delete" | "expire";
+    key: string;
+    problem?: undefined;
+} & NoValue) | ({
+    type: "resync" | "synced";
+    key?: undefined;
+    problem?: undefined;
+} & NoValue) | ({
+    type: "stale";
+    key?: undefined;
+    problem: KvorumError;
+} & NoValue));
+/**
+ * A watch that is beginning. Await it, or iterate over it at once.
+ */
+export type PendingWatch<T = any> = Promise<Watch<T>> & AsyncIterable<WatchEvent<T>> & AsyncDisposable & {
+    close(): void;
 };
-import type { Transport } from './transport.js';
-import type { CallOptions } from './call.js';
-import { Entry } from './operations.js';
-import { KvorumError } from './errors.js';
+export type ServerSentEvent = {
+    name: string;
+    data: string;
+    id: string | undefined;
+};
+import type { Subscription } from './subscription.js';
+import { Entry } from './entry.js';
+import type { KvorumError } from './errors.js';

@@ -1,66 +1,84 @@
 /**
- * A hybrid timestamp as a number: 48 bits of milliseconds, and 16 of a counter.
+ * Returns a hybrid timestamp as a number with 48 bits of milliseconds and 16 of a counter.
  * @param {string} timestamp
  */
 export function packed(timestamp: string): bigint;
-export const REFUSED_ID: string[];
+/**
+ * Returns whether a node says that no further attempt can find out the outcome.
+ * @param {unknown} error
+ */
+export function isUnrepeatable(error: unknown): boolean;
+export const REFUSED_ID_CODES: string[];
 export const MAX_REFUSED_IDS: 3;
-export function isUnrepeatable(result: unknown): boolean;
-/** The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock. */
+/** The source of one client's ids. Their time comes from the nodes, not from the wall clock. */
 export class WriteIds {
     knowsTime: boolean;
     name: string;
-    queues: Queues;
-    fetchResends: boolean;
     /**
-     * The node read its clock at some moment since `sentAt`, so the estimate moves only as far as is needed to agree with that.
-     * @param {number} clusterMillis @param {number} sentAt
+     * Takes in a node's time. The node read its clock at some moment since `sentAt`, so the estimate
+     * moves only as far as is needed to agree with that.
+     * @param {number} clusterMillis
+     * @param {number} sentAt
      */
     hear(clusterMillis: number, sentAt: number): void;
     millis(): number;
-    /** A timestamp that is later than `past`, and than all earlier ones. */
-    tick(past?: bigint): bigint;
+    /** Returns a timestamp that is later than `after`, and than all earlier ones. */
+    tick(after?: bigint): bigint;
     #private;
 }
-/** One write through all its attempts. It must be ended. A plain write has no condition, and is neither an add nor a take. */
-export class Write {
-    /** @param {WriteIds} ids @param {{ key: string, plain: boolean }} operation @param {boolean} retry @param {number} deadline */
-    constructor(ids: WriteIds, { key, plain }: {
-        key: string;
-        plain: boolean;
-    }, retry: boolean, deadline: number);
-    turn: {
-        ready: Promise<any>;
-        members: Set<object>;
-        leave: () => void;
-    };
-    inDoubt(): boolean;
-    canRepeat(): boolean;
-    /** The time until the last window closes. */
-    delay(): number;
+/** One write through all its attempts. */
+export class RetryableWrite {
     /**
-     * The fields of an attempt that is about to be sent.
-     * @param {object} attempt @param {number} window how long a healthy node may take to get to it
+     * @param {import('./cluster.js').Cluster} cluster
+     * @param {import('./operations.js').Operation} operation
      */
-    begin(attempt: object, window: number): {
-        window?: string | undefined;
-        id: string;
-        done: string;
-        first: true | undefined;
-    } | undefined;
-    /** @param {object} attempt */
-    refused(attempt: object): void;
+    constructor(cluster: import("./cluster.js").Cluster, { plain }: import("./operations.js").Operation);
+    /**
+     * The client's running calls to this key. Their receipts must be kept.
+     * @type {ReadonlyMap<{ write?: RetryableWrite }, unknown> | undefined}
+     */
+    concurrentCalls: ReadonlyMap<{
+        write?: RetryableWrite;
+    }, unknown> | undefined;
+    get isInDoubt(): boolean;
+    get canRepeat(): boolean;
+    /** Returns the time until the last window closes. */
+    remainingWindow(): number;
+    /**
+     * Records an attempt that is about to be sent, and returns the fields that identify it.
+     * @param {object} attempt
+     * @param {object} limits
+     * @param {number} limits.window how long a healthy node may take to get to the write
+     * @param {number} limits.remaining the time until the call's deadline
+     */
+    beginAttempt(attempt: object, { window, remaining }: {
+        window: number;
+        remaining: number;
+    }): Json | undefined;
     /**
      * Returns whether this success ends the write.
-     * @param {object} attempt @param {string} timestamp
+     * @param {object} attempt
+     * @param {string} timestamp
      */
-    succeeded(attempt: object, timestamp: string): boolean;
+    recordSuccess(attempt: object, timestamp: string): boolean;
     /**
-     * Returns whether this failure ends the write. Its outcome is then unknown if it is still in doubt.
-     * @param {object} attempt @param {import('./errors.js').KvorumError} failure
+     * Returns whether this failure ends the write. If the write is still in doubt, its outcome is
+     * then unknown.
+     * @param {object} attempt
+     * @param {KvorumError} error
      */
-    failed(attempt: object, failure: import("./errors.js").KvorumError): boolean;
-    end(): void;
+    recordFailure(attempt: object, error: KvorumError): boolean;
+    /**
+     * Records that no copy of the attempt was applied.
+     * @param {object} attempt
+     */
+    recordNotApplied(attempt: object): void;
+    /**
+     * Calls back once no attempt of this finished write can undo the key's next one.
+     * @param {() => void} callback
+     */
+    afterWindows(callback: () => void): void;
     #private;
 }
-import { Queues } from './queues.js';
+import type { Json } from './errors.js';
+import type { KvorumError } from './errors.js';

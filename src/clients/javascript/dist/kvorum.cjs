@@ -1,0 +1,4333 @@
+// Generated from ../src by .ci/build-javascript. Do not edit.
+"use strict";
+var __create = Object.create;
+var __defProp = Object.defineProperty;
+var __getOwnPropDesc = Object.getOwnPropertyDescriptor;
+var __getOwnPropNames = Object.getOwnPropertyNames;
+var __getProtoOf = Object.getPrototypeOf;
+var __hasOwnProp = Object.prototype.hasOwnProperty;
+var __export = (target, all) => {
+  for (var name in all)
+    __defProp(target, name, { get: all[name], enumerable: true });
+};
+var __copyProps = (to, from, except, desc) => {
+  if (from && typeof from === "object" || typeof from === "function") {
+    for (let key of __getOwnPropNames(from))
+      if (!__hasOwnProp.call(to, key) && key !== except)
+        __defProp(to, key, { get: () => from[key], enumerable: !(desc = __getOwnPropDesc(from, key)) || desc.enumerable });
+  }
+  return to;
+};
+var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__getProtoOf(mod)) : {}, __copyProps(
+  // If the importer is in node compatibility mode or this is not an ESM
+  // file that has been converted to a CommonJS file using a Babel-
+  // compatible transform (i.e. "__esModule" has not been set), then set
+  // "default" to the CommonJS "module.exports" for node compatibility.
+  isNodeMode || !mod || !mod.__esModule ? __defProp(target, "default", { value: mod, enumerable: true }) : target,
+  mod
+));
+var __toCommonJS = (mod) => __copyProps(__defProp({}, "__esModule", { value: true }), mod);
+
+// src/node.js
+var node_exports = {};
+__export(node_exports, {
+  ConditionFailedError: () => ConditionFailedError,
+  DELETE: () => DELETE,
+  Entry: () => Entry,
+  FencedLock: () => FencedLock,
+  Kvorum: () => Kvorum2,
+  KvorumError: () => KvorumError,
+  LockHeldError: () => LockHeldError,
+  Mirror: () => Mirror,
+  Operation: () => Operation,
+  Outcome: () => Outcome,
+  RejectedError: () => RejectedError,
+  SiblingsError: () => SiblingsError,
+  UnavailableError: () => UnavailableError,
+  UnknownOutcomeError: () => UnknownOutcomeError,
+  Watch: () => Watch
+});
+module.exports = __toCommonJS(node_exports);
+
+// src/arguments.js
+function typeName(value) {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}
+function checkType(name, value, expected) {
+  if (typeof value !== expected)
+    throw new TypeError(`${name} must be a ${expected}, got ${typeName(value)}`);
+}
+function checkDuration(name, value, { min = 1 } = {}) {
+  if (typeof value === "number" && value >= min) return value;
+  const given = typeof value === "number" ? value : typeName(value);
+  throw new RangeError(`${name} must be a number of milliseconds, at least ${min}, got ${given}`);
+}
+function checkLimit(name, value) {
+  if (Number(value) >= 0) return Number(value);
+  throw new RangeError(`${name} must be a number, at least 0, got ${value}`);
+}
+function checkFlag(name, value) {
+  if (typeof value === "string" && value !== "" && value !== "true") {
+    throw new TypeError(`${name} must be true or false, got a string`);
+  }
+  return Boolean(value);
+}
+function checkOptions(options, known) {
+  if (typeName(options) !== "Object") {
+    throw new TypeError(
+      `Options must be an object with any of ${known.join(", ")}; got ${typeName(options)}`
+    );
+  }
+  for (const name of Object.keys(options)) {
+    if (!known.includes(name))
+      throw new TypeError(`Unknown option "${name}"; expected one of: ${known.join(", ")}`);
+  }
+  const copy2 = {};
+  for (const name of known) {
+    if (name in options) copy2[name] = Reflect.get(options, name);
+  }
+  if (copy2.timeout != null) checkDuration("timeout", copy2.timeout);
+  if (copy2.signal != null && typeName(copy2.signal) !== "AbortSignal") {
+    throw new TypeError("signal must be an AbortSignal, such as controller.signal");
+  }
+  return (
+    /** @type {T} */
+    copy2
+  );
+}
+
+// src/time.js
+var MAX_TIMER_DELAY = 2 ** 31 - 1;
+var now = () => performance.now();
+function backoff(attempt, { initial, max }) {
+  return Math.min(max, initial * 2 ** attempt) * (0.5 + Math.random() / 2);
+}
+function startTimer(delay, callback, { ref = true } = {}) {
+  const timer = setTimeout(callback, Math.max(0, Math.min(Math.ceil(delay), MAX_TIMER_DELAY)));
+  if (!ref) timer.unref?.();
+  return () => clearTimeout(timer);
+}
+var Deferred = class {
+  /** @type {(value: T) => void} */
+  resolve = () => {
+  };
+  /** @type {Promise<T>} */
+  promise = new Promise((resolve2) => {
+    this.resolve = resolve2;
+  });
+};
+var abortListeners = /* @__PURE__ */ new WeakMap();
+function onAbort(signal, listener) {
+  if (signal?.aborted) listener();
+  if (!signal || signal.aborted) return () => {
+  };
+  const listeners = abortListeners.get(signal) ?? /* @__PURE__ */ new Set();
+  if (!abortListeners.has(signal)) {
+    abortListeners.set(signal, listeners);
+    signal.addEventListener("abort", () => listeners.forEach((notify) => notify()));
+  }
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+async function withAnySignal(signals, work) {
+  const controller = new AbortController();
+  const cleanups = signals.map((signal) => onAbort(signal, () => controller.abort(signal?.reason)));
+  try {
+    return await work(controller.signal);
+  } finally {
+    for (const cleanup of cleanups) cleanup();
+  }
+}
+async function wait(promise, timeout, { signal, ref } = {}) {
+  const outcome = new Deferred();
+  const settle = () => outcome.resolve(true);
+  const giveUp = () => outcome.resolve(false);
+  const cancelTimer = startTimer(timeout, giveUp, { ref });
+  const removeListener = onAbort(signal, giveUp);
+  promise?.then(settle, settle);
+  const hasSettled = await outcome.promise;
+  cancelTimer();
+  removeListener();
+  signal?.throwIfAborted();
+  return hasSettled;
+}
+async function sleep(delay, options) {
+  await wait(null, delay, options);
+}
+
+// src/deadline.js
+var DEFAULT_TIMEOUT = 5e3;
+var runningTick;
+function currentTick() {
+  if (runningTick) return runningTick;
+  const tick = { endedAt: -Infinity };
+  runningTick = tick;
+  void Promise.resolve().then(() => {
+    tick.endedAt = now();
+    runningTick = void 0;
+  });
+  return tick;
+}
+var ChainedProgress = class {
+  #servedAt = -Infinity;
+  /** @type {Progress | undefined} */
+  #head;
+  /** @returns {number} */
+  get servedAt() {
+    return Math.max(this.#servedAt, this.#head?.servedAt ?? -Infinity);
+  }
+  recordServed() {
+    this.#servedAt = now();
+  }
+  /** @param {Progress} head */
+  setHead(head) {
+    this.#servedAt = this.servedAt;
+    this.#head = head;
+  }
+};
+var Deadline = class {
+  #createdAt = now();
+  #tick = currentTick();
+  #isStrict;
+  #servedAt = -Infinity;
+  #queuedAt = 0;
+  /** @type {Progress | undefined} */
+  #queue;
+  /** @param {number | undefined} timeout */
+  constructor(timeout) {
+    this.timeout = timeout ?? DEFAULT_TIMEOUT;
+    this.#isStrict = timeout !== void 0;
+  }
+  /**
+   * When a call was last served while this one waited behind it.
+   * @returns {number}
+   */
+  get servedAt() {
+    const servedAt = this.#queue?.servedAt ?? -Infinity;
+    return servedAt > this.#queuedAt ? servedAt : this.#servedAt;
+  }
+  get startedAt() {
+    if (this.#isStrict) return this.#createdAt;
+    return Math.max(this.#createdAt, this.#tick.endedAt, this.servedAt);
+  }
+  remaining() {
+    return this.startedAt + this.timeout - now();
+  }
+  /** @param {Progress | undefined} queue the queue in which the call waits from now on */
+  setQueue(queue) {
+    this.#servedAt = this.servedAt;
+    this.#queue = queue;
+    this.#queuedAt = now();
+  }
+  /**
+   * Returns whether the promise settled before the deadline.
+   * @param {Promise<unknown>} promise
+   * @param {{ signal?: AbortSignal }} [options]
+   */
+  async wait(promise, options) {
+    while (true) {
+      const { startedAt } = this;
+      if (await wait(promise, this.remaining(), options)) return true;
+      if (this.startedAt === startedAt) return false;
+    }
+  }
+};
+
+// src/errors.js
+var KvorumError = class extends Error {
+  name = "KvorumError";
+  /**
+   * @param {string} message
+   * @param {Json} [problem]
+   * @param {ErrorOptions} [options]
+   */
+  constructor(message, problem = {}, options = void 0) {
+    super(message, options);
+    this.problem = problem;
+    this.code = problem.code ?? "";
+    this.status = problem.status ?? 0;
+    this.requestId = problem.requestId;
+  }
+};
+var UnavailableError = class extends KvorumError {
+  name = "UnavailableError";
+  /** @type {string} */
+  code = this.problem.code ?? "unavailable";
+};
+var RejectedError = class extends KvorumError {
+  name = "RejectedError";
+};
+var ConditionFailedError = class extends KvorumError {
+  name = "ConditionFailedError";
+  /** @type {string | undefined} */
+  etag = this.problem.etag;
+  /** @type {number | bigint | undefined} */
+  value = this.problem.value;
+  expires = this.problem.expires ? new Date(this.problem.expires) : void 0;
+};
+var LockHeldError = class extends KvorumError {
+  name = "LockHeldError";
+  code = "lock_held";
+};
+var SiblingsError = class extends KvorumError {
+  name = "SiblingsError";
+  code = "siblings";
+};
+var UnknownOutcomeError = class extends KvorumError {
+  name = "UnknownOutcomeError";
+  /** @type {string} */
+  code = this.problem.code ?? "outcome_unknown";
+};
+var ConnectionError = class extends Error {
+};
+function isProblem(document) {
+  return String(document?.type).startsWith("urn:kvorum:problem:");
+}
+function nodeError(problem, { isWrite = false } = {}) {
+  const { status, detail, code, outcome } = problem;
+  const isRefusal = outcome ? outcome === "not_applied" : status < 500 || [501, 503, 507].includes(status);
+  if (isWrite && !isRefusal) return new UnknownOutcomeError(detail, problem);
+  if (status === 412) return new ConditionFailedError(detail, problem);
+  const isTransient2 = status === 408 || status >= 500 && status !== 501 && code !== "quota_exceeded";
+  return isTransient2 ? new UnavailableError(detail, problem) : new RejectedError(detail, problem);
+}
+function proxyError(status, { isWrite = false } = {}) {
+  if ([413, 414, 431].includes(status)) {
+    const message2 = `A proxy rejected the request as too large (${status}). Increase its limit, or connect to a node directly`;
+    return new RejectedError(message2, { code: "too_large", status });
+  }
+  const isRefusal = status >= 300 && status < 500 && status !== 408 && status !== 499;
+  const message = `HTTP ${status} is not a complete Kvorum response. Check that the address points to a node or its proxy`;
+  if (isWrite && !isRefusal) return new UnknownOutcomeError(message, { code: "", status });
+  return new UnavailableError(message, { code: "", status });
+}
+function closedError() {
+  return new RejectedError("The client is closed", { code: "closed" });
+}
+function tooLargeError(subject, limit) {
+  const message = `${subject} exceeds the client's limit of ${limit} bytes. Increase maxAnswerBytes`;
+  return new RejectedError(message, { code: "too_large" });
+}
+async function wasApplied(write) {
+  try {
+    await write;
+    return true;
+  } catch (error) {
+    if (error instanceof ConditionFailedError) return false;
+    throw error;
+  }
+}
+
+// src/bytes.js
+var { Buffer: Buffer2 } = globalThis;
+var MAX_SPREAD_ARGUMENTS = 8192;
+function asBytes(value) {
+  if (ArrayBuffer.isView(value))
+    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  if (typeName(value) === "ArrayBuffer") return new Uint8Array(
+    /** @type {ArrayBuffer} */
+    value
+  );
+  return void 0;
+}
+function toBase64(bytes) {
+  if (Buffer2) return Buffer2.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64");
+  let binary = "";
+  for (let start = 0; start < bytes.length; start += MAX_SPREAD_ARGUMENTS) {
+    binary += Reflect.apply(
+      String.fromCharCode,
+      null,
+      bytes.subarray(start, start + MAX_SPREAD_ARGUMENTS)
+    );
+  }
+  return btoa(binary);
+}
+function fromBase64(text) {
+  if (Buffer2) return new Uint8Array(Buffer2.from(text, "base64"));
+  const binary = atob(text);
+  const bytes = new Uint8Array(binary.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index);
+  return bytes;
+}
+function toUtf8(text) {
+  return Buffer2 ? new Uint8Array(Buffer2.from(text)) : new TextEncoder().encode(text);
+}
+function utf8Length(text) {
+  return Buffer2 ? Buffer2.byteLength(text) : toUtf8(text).length;
+}
+function randomHex() {
+  const bytes = crypto.getRandomValues(new Uint8Array(8));
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+function crc32Hex(text) {
+  let crc = ~0;
+  for (const byte of toUtf8(text)) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = crc >>> 1 ^ (crc & 1 ? 3988292384 : 0);
+  }
+  return (~crc >>> 0).toString(16).padStart(8, "0");
+}
+
+// src/writes.js
+var RECEIPT_CODES = ["precondition_failed", "not_found", "not_a_number", "overflow"];
+var PERMANENT_STATUSES = [400, 401, 403, 413];
+var BAD_TIME_CODES = ["id_too_old", "clock_skew"];
+var NO_IDS_CODES = ["needs_lww", "level_not_reached"];
+var REFUSED_ID_CODES = [...BAD_TIME_CODES, ...NO_IDS_CODES];
+var MAX_REFUSED_IDS = 3;
+var MAX_LEARNED_WINDOW = 2e3;
+var MAX_CLOCK_LEAD = 1e3;
+function packed(timestamp) {
+  const [millis, counter] = timestamp.split(".");
+  return BigInt(millis) << 16n | BigInt(counter);
+}
+var fromMillis = (millis) => BigInt(millis) << 16n;
+var toMillis = (timestamp) => Number(timestamp >> 16n);
+function format(timestamp) {
+  return `${timestamp >> 16n}.${String(timestamp & 0xffffn).padStart(5, "0")}`;
+}
+function latest(timestamps) {
+  let result = 0n;
+  for (const timestamp of timestamps) {
+    if (timestamp > result) result = timestamp;
+  }
+  return result;
+}
+function isUnrepeatable(error) {
+  return error instanceof UnknownOutcomeError && error.problem.repeatable === false;
+}
+var WriteIds = class {
+  knowsTime = false;
+  name = "";
+  #clockOffset = 0;
+  #lastTimestamp = 0n;
+  /**
+   * Takes in a node's time. The node read its clock at some moment since `sentAt`, so the estimate
+   * moves only as far as is needed to agree with that.
+   * @param {number} clusterMillis
+   * @param {number} sentAt
+   */
+  hear(clusterMillis, sentAt) {
+    const minOffset = clusterMillis - now();
+    const maxOffset = clusterMillis - sentAt;
+    const estimate = this.knowsTime ? this.#clockOffset : minOffset;
+    this.#clockOffset = Math.max(minOffset, Math.min(estimate, maxOffset));
+    this.knowsTime = true;
+    if (!this.name || toMillis(this.#lastTimestamp) - this.millis() > MAX_CLOCK_LEAD) {
+      this.name = randomHex();
+      this.#lastTimestamp = 0n;
+    }
+  }
+  millis() {
+    return Math.floor(this.#clockOffset + now());
+  }
+  /** Returns a timestamp that is later than `after`, and than all earlier ones. */
+  tick(after = 0n) {
+    this.#lastTimestamp = latest([this.#lastTimestamp + 1n, after + 1n, fromMillis(this.millis())]);
+    return this.#lastTimestamp;
+  }
+};
+var RetryableWrite = class {
+  /**
+   * The client's running calls to this key. Their receipts must be kept.
+   * @type {ReadonlyMap<{ write?: RetryableWrite }, unknown> | undefined}
+   */
+  concurrentCalls;
+  #cluster;
+  #ids;
+  #hasWindows;
+  #id = "";
+  #birth = 0n;
+  #idsLeft;
+  #attemptedAt = 0;
+  #minWindow = 0;
+  /**
+   * The attempts in doubt, oldest first, each with the end of its window or 0.
+   * @type {Map<object, bigint>}
+   */
+  #inDoubt = /* @__PURE__ */ new Map();
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {import('./operations.js').Operation} operation
+   */
+  constructor(cluster, { plain }) {
+    this.#cluster = cluster;
+    this.#ids = cluster.writeIds;
+    this.#hasWindows = plain && !cluster.transport.mayResend;
+    this.#idsLeft = cluster.settings.retryWrites ? MAX_REFUSED_IDS : 0;
+  }
+  get isInDoubt() {
+    return this.#inDoubt.size > 0;
+  }
+  get canRepeat() {
+    return this.#id !== "" || !this.isInDoubt;
+  }
+  /** Returns the time until the last window closes. */
+  remainingWindow() {
+    const closes = latest(this.#inDoubt.values());
+    return closes ? Math.max(0, toMillis(closes) - this.#ids.millis()) : 0;
+  }
+  /**
+   * Records an attempt that is about to be sent, and returns the fields that identify it.
+   * @param {object} attempt
+   * @param {object} limits
+   * @param {number} limits.window how long a healthy node may take to get to the write
+   * @param {number} limits.remaining the time until the call's deadline
+   */
+  beginAttempt(attempt, { window, remaining }) {
+    if (!this.canRepeat)
+      throw new Error("A write without an id is never repeated. Report this bug");
+    const isFirst = !this.isInDoubt;
+    const opens = this.#ids.tick(latest(this.#inDoubt.values()));
+    if (isFirst) {
+      this.#birth = this.#ids.knowsTime && this.#idsLeft > 0 ? opens : 0n;
+      this.#id = this.#birth ? `${format(opens)}-${this.#ids.name}` : "";
+    }
+    const wanted = Math.max(this.#minWindow, window * 2 ** Math.min(this.#inDoubt.size, 2));
+    const length = Math.max(1, Math.ceil(Math.min(wanted, remaining)));
+    const closes = this.#hasWindows && this.#id ? fromMillis(toMillis(opens) + length) : 0n;
+    this.#inDoubt.set(attempt, closes);
+    this.#attemptedAt = now();
+    if (!this.#id) return void 0;
+    const fields = { id: this.#id, done: format(this.#oldestBirth() - 1n) };
+    if (isFirst && !this.#cluster.transport.mayResend) fields.first = true;
+    if (closes) fields.window = `${format(opens)}-${format(closes)}`;
+    return fields;
+  }
+  /**
+   * Returns whether this success ends the write.
+   * @param {object} attempt
+   * @param {string} timestamp
+   */
+  recordSuccess(attempt, timestamp) {
+    if (this.#hasWindows && !this.#isLatest(attempt)) return false;
+    const written = packed(timestamp);
+    if (written < (this.#inDoubt.get(attempt) ?? 0n)) this.#ids.tick(written);
+    this.#inDoubt.clear();
+    return true;
+  }
+  /**
+   * Returns whether this failure ends the write. If the write is still in doubt, its outcome is
+   * then unknown.
+   * @param {object} attempt
+   * @param {KvorumError} error
+   */
+  recordFailure(attempt, error) {
+    const isLatest = this.#isLatest(attempt);
+    if (error instanceof UnknownOutcomeError)
+      return isLatest && (!this.#id || isUnrepeatable(error));
+    const hasBadTime = this.#id !== "" && BAD_TIME_CODES.includes(error.code);
+    if (hasBadTime) {
+      this.#idsLeft--;
+      this.#minWindow = Math.min(MAX_LEARNED_WINDOW, 2 * (now() - this.#attemptedAt));
+    }
+    if (hasBadTime || error instanceof UnavailableError) {
+      this.#recordRefusal(attempt);
+      return false;
+    }
+    if (!isLatest) return false;
+    if (PERMANENT_STATUSES.includes(error.status)) this.recordNotApplied(attempt);
+    else this.#recordRefusal(attempt);
+    if (this.#id && !this.isInDoubt && NO_IDS_CODES.includes(error.code)) {
+      this.#idsLeft = 0;
+      return false;
+    }
+    if (RECEIPT_CODES.includes(error.code)) this.#inDoubt.clear();
+    return true;
+  }
+  /**
+   * Records that no copy of the attempt was applied.
+   * @param {object} attempt
+   */
+  recordNotApplied(attempt) {
+    this.#inDoubt.delete(attempt);
+  }
+  /**
+   * Calls back once no attempt of this finished write can undo the key's next one.
+   * @param {() => void} callback
+   */
+  afterWindows(callback) {
+    const proceed = () => {
+      if (this.isInDoubt) this.#ids.tick(latest(this.#inDoubt.values()));
+      callback();
+    };
+    const delay = this.remainingWindow();
+    if (delay > 0) this.#cluster.schedule(delay, proceed);
+    else proceed();
+  }
+  /** @param {object} attempt */
+  #recordRefusal(attempt) {
+    if (!this.#id || !this.#cluster.transport.mayResend) this.recordNotApplied(attempt);
+  }
+  /** @param {object} attempt */
+  #isLatest(attempt) {
+    return attempt === [...this.#inDoubt.keys()].at(-1);
+  }
+  #oldestBirth() {
+    let oldest = this.#birth;
+    for (const { write } of this.concurrentCalls?.keys() ?? []) {
+      if (write && write.#birth && write.#birth < oldest) oldest = write.#birth;
+    }
+    return oldest;
+  }
+};
+
+// src/call.js
+var CALL_OPTIONS = ["timeout", "signal"];
+var Call = class {
+  isDone = false;
+  /** Whether a node has sent a result for this call, even if that was a failure. */
+  wasAnswered = false;
+  /** Whether the call has ended for another reason than an outage, a timeout or an abort. */
+  wasServed = false;
+  /**
+   * Is called when the call has ended.
+   * @type {(() => void) | undefined}
+   */
+  onDone;
+  /** @type {Deferred<Result>} */
+  #result = new Deferred();
+  /** @type {Stage | undefined} */
+  #stage;
+  /** @type {Json | undefined} */
+  #lastRefusal;
+  #cancelTimer = () => {
+  };
+  /** @type {(() => void)[]} */
+  #cleanups = [];
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {object} request
+   * @param {Operation} [request.operation]
+   * @param {string} [request.path] the page to get, if there is no operation
+   * @param {object} [request.part] the part of an explicit batch that the operation belongs to
+   * @param {CallOptions} options
+   */
+  constructor(cluster, { operation, path, part }, { timeout, signal }) {
+    this.operation = operation;
+    this.path = path;
+    this.part = part;
+    this.bytes = operation?.bytes ?? 0;
+    this.write = operation && operation.op !== "get" ? new RetryableWrite(cluster, operation) : void 0;
+    this.deadline = new Deadline(timeout ?? cluster.settings.timeout);
+    if (signal?.aborted) {
+      this.#abort(signal);
+    } else if (cluster.signal.aborted) {
+      this.finish({ error: cluster.signal.reason });
+    } else {
+      this.#startTimer(this.deadline.timeout);
+      this.#cleanups.push(onAbort(cluster.signal, () => this.giveUp()));
+      if (signal) this.#cleanups.push(onAbort(signal, () => this.#abort(signal)));
+    }
+  }
+  /** Never rejects. */
+  get result() {
+    return this.#result.promise;
+  }
+  /** @param {Stage} stage */
+  moveTo(stage) {
+    this.#stage = stage;
+    this.deadline.setQueue(stage);
+  }
+  /**
+   * Ends the call if this result of one attempt decides it.
+   * @param {object} attempt
+   * @param {Result} result
+   */
+  receive(attempt, result) {
+    const { error } = result;
+    if (this.isDone) return;
+    if (this.#isDecidedBy(attempt, result)) {
+      this.wasServed = !(error instanceof UnknownOutcomeError);
+      this.finish(error?.code === "not_found" ? {} : result);
+    } else if (error instanceof UnavailableError && isProblem(error.problem)) {
+      this.#lastRefusal = error.problem;
+    }
+  }
+  /** Fails the call with a summary of its attempts. */
+  giveUp() {
+    const failure = this.#stage?.describeFailure?.();
+    const message = failure?.message ?? `The request was not sent: it waited too long for its token, or for earlier calls (timeout: ${this.deadline.timeout} ms)`;
+    this.finish({ error: new UnavailableError(message, this.#lastRefusal ?? failure?.problem) });
+  }
+  /** @param {Result} result */
+  finish(result) {
+    if (this.isDone) return;
+    this.isDone = true;
+    this.#cancelTimer();
+    for (const cleanup of this.#cleanups) cleanup();
+    const { error } = result;
+    this.#result.resolve(
+      error && this.write?.isInDoubt ? { error: toUnknownOutcome(error) } : result
+    );
+    this.#stage?.remove(this);
+    this.deadline.setQueue(void 0);
+    this.onDone?.();
+  }
+  /**
+   * @param {object} attempt
+   * @param {Result} result
+   */
+  #isDecidedBy(attempt, { document, error }) {
+    if (!this.write) return !(error instanceof UnavailableError);
+    if (error) return this.write.recordFailure(attempt, error);
+    return this.write.recordSuccess(attempt, document?.timestamp);
+  }
+  /** @param {number} delay */
+  #startTimer(delay) {
+    const { startedAt } = this.deadline;
+    this.#cancelTimer = startTimer(delay, () => {
+      if (this.deadline.startedAt > startedAt) this.#startTimer(this.deadline.remaining());
+      else this.giveUp();
+    });
+  }
+  /** @param {AbortSignal} signal */
+  #abort({ reason }) {
+    const error = new UnavailableError(
+      "The call was aborted",
+      { code: "aborted" },
+      { cause: reason }
+    );
+    this.finish({ error });
+  }
+};
+function toUnknownOutcome(error) {
+  const { code, problem, requestId, cause = error } = error;
+  const keepsCode = code === "aborted" || code && error instanceof UnknownOutcomeError;
+  const message = `The write was sent and may or may not have been applied. ${error.message}`;
+  return new UnknownOutcomeError(message, keepsCode ? problem : { requestId }, { cause });
+}
+
+// src/endpoints.js
+var ADDRESS = /^(?<scheme>https?:\/\/)?(\[[0-9a-f:.]+]|\w[\w.-]*)(:(?<port>\d{1,5}))?(\/[\w./~%-]*)?$/i;
+var MIN_LATENCY_LIMIT = 200;
+var INITIAL_BACKOFF = 500;
+var MAX_BACKOFF = 3e4;
+var BACKOFF_RESET = 5e3;
+var Rank = Object.freeze({ HEALTHY: 0, AVOIDED: 1, SICK: 2, UNRESPONSIVE: 3 });
+var Endpoint = class {
+  isUnresponsive = false;
+  /** Whether the node has reported itself as sick. */
+  isSick = false;
+  isBeingProbed = false;
+  respondedAt = -Infinity;
+  probedAt = -Infinity;
+  overloadedAt = -Infinity;
+  #avoidedUntil = -Infinity;
+  #backoff = INITIAL_BACKOFF;
+  #averageLatency = 0;
+  /** @param {string} url */
+  constructor(url) {
+    this.url = url;
+  }
+  /** @returns {number} */
+  get rank() {
+    if (this.isUnresponsive) return Rank.UNRESPONSIVE;
+    if (this.isSick) return Rank.SICK;
+    return now() < this.#avoidedUntil ? Rank.AVOIDED : Rank.HEALTHY;
+  }
+  /** The time within which the node should respond. */
+  get latencyLimit() {
+    return Math.max(MIN_LATENCY_LIMIT, 4 * this.#averageLatency);
+  }
+  recordResponse() {
+    this.respondedAt = now();
+    this.isUnresponsive = false;
+  }
+  /** @param {number} latency */
+  recordLatency(latency) {
+    const sample = Math.min(latency, 2 * this.latencyLimit);
+    this.#averageLatency += (sample - this.#averageLatency) / 8;
+  }
+  /** A node can pass probes while it fails calls, so the backoff doubles if it fails again soon. */
+  avoid() {
+    if (now() < this.#avoidedUntil) return;
+    const failedAgain = now() < this.#avoidedUntil + BACKOFF_RESET;
+    this.#backoff = failedAgain ? Math.min(MAX_BACKOFF, 2 * this.#backoff) : INITIAL_BACKOFF;
+    this.#avoidedUntil = now() + this.#backoff;
+  }
+};
+function healthiest(endpoints) {
+  return endpoints.reduce((best, endpoint) => endpoint.rank < best.rank ? endpoint : best);
+}
+function parseEndpoints(endpoints, defaultScheme) {
+  const list = [endpoints].flat().join(",");
+  const addresses = list.match(/[^\s,]+/g) ?? [""];
+  const urls = addresses.map((address) => {
+    const parts = ADDRESS.exec(address)?.groups;
+    const port = Number(parts?.port ?? 80);
+    if (!parts || port < 1 || port > 65535 || /^\d+$/.test(address)) {
+      const shown = /[@?#]/.test(list) ? "one with a password or a query" : `"${address}"`;
+      throw new TypeError(
+        `An endpoint must look like localhost:8080 or https://localhost:8080, got ${shown}`
+      );
+    }
+    const url = parts.scheme ? address : `${defaultScheme}://${address}`;
+    return url.replace(/\/+$/, "");
+  });
+  return [...new Set(urls)];
+}
+
+// src/exchange.js
+var Exchange = class {
+  /** Whether the request may have reached a node. */
+  isSent = false;
+  isClosed = false;
+  activeAt = now();
+  #cluster;
+  #removeAbortListener = () => {
+  };
+  /** @type {PendingRequest | undefined} */
+  #pending;
+  /** @type {HttpResponse | undefined} */
+  #response;
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {import('./endpoints.js').Endpoint} endpoint
+   * @param {AbortSignal} [signal] closes the exchange
+   */
+  constructor(cluster, endpoint, signal) {
+    this.#cluster = cluster;
+    this.endpoint = endpoint;
+    this.#removeAbortListener = onAbort(signal, () => this.close());
+  }
+  /** The response's status, or 0 before there is one. */
+  get status() {
+    return this.#response?.status ?? 0;
+  }
+  get contentType() {
+    return this.#response?.header("content-type")?.toLowerCase() ?? "";
+  }
+  close() {
+    this.isClosed = true;
+    this.#removeAbortListener();
+    this.#pending?.abort();
+    this.#pending = void 0;
+  }
+  /**
+   * Any response will do, because not every proxy forwards probes. A server error comes from a
+   * proxy whose node is gone.
+   */
+  async probe() {
+    await this.#request("/health/live", { method: "GET", headers: {} });
+    await this.text();
+    if (this.status >= 500) this.endpoint.isSick = true;
+    this.#response = void 0;
+  }
+  /**
+   * Resolves once the response has begun.
+   * @param {string} path
+   * @param {HttpRequest} request
+   */
+  send(path, request) {
+    this.isSent = !this.isClosed;
+    return this.#request(path, request);
+  }
+  /** Returns the next chunk of the body, or undefined at its end. */
+  async read() {
+    try {
+      const chunk = await this.#response?.read();
+      this.#recordActivity();
+      if (chunk === void 0) this.#pending = void 0;
+      return chunk;
+    } catch (error) {
+      throw this.#recordFailure(error);
+    }
+  }
+  /** Returns the whole body. */
+  async text() {
+    const limit = this.#cluster.settings.maxAnswerBytes;
+    let text = "";
+    while (true) {
+      const chunk = await this.read();
+      if (chunk === void 0) return text;
+      text += chunk;
+      if (text.length > limit) throw tooLargeError("A response", limit);
+    }
+  }
+  /**
+   * @param {string} path
+   * @param {HttpRequest} request
+   */
+  async #request(path, request) {
+    if (this.isClosed) throw new ConnectionError("the request was aborted");
+    const sentAt = now();
+    this.activeAt = sentAt;
+    try {
+      this.#pending = this.#cluster.transport.send(this.endpoint.url + path, request);
+      this.#response = await this.#pending.response;
+    } catch (error) {
+      throw this.#recordFailure(error);
+    }
+    this.#recordActivity();
+    this.#recordHeaders(this.#response, sentAt);
+    if (this.status === 401) this.#cluster.token.invalidate(request.headers.Authorization);
+  }
+  /**
+   * @param {HttpResponse} response
+   * @param {number} sentAt
+   */
+  #recordHeaders(response, sentAt) {
+    const { writeIds } = this.#cluster;
+    this.endpoint.isSick = response.header("x-kvorum-sick") !== void 0;
+    const time = response.header("x-kvorum-time") ?? "";
+    if (/^\d{1,14}$/.test(time)) {
+      writeIds.hear(Number(time), sentAt);
+    } else if (response.status === 200 && response.header("x-request-id") && !this.endpoint.isSick) {
+      writeIds.knowsTime = false;
+    }
+  }
+  #recordActivity() {
+    this.activeAt = now();
+    if (!this.isClosed) this.endpoint.recordResponse();
+  }
+  /** @param {any} error */
+  #recordFailure(error) {
+    if (this.isClosed) return new ConnectionError("the request was aborted");
+    const cause = error?.cause ?? error;
+    if (isConnectFailure(cause)) this.isSent = false;
+    this.endpoint.isUnresponsive = true;
+    const detail = cause?.message?.trim() || cause?.code;
+    return new ConnectionError(`${this.isSent ? "no response" : "no connection"} (${detail})`);
+  }
+};
+function isConnectFailure(error) {
+  if (error?.name === "AggregateError") return error.errors.every(isConnectFailure);
+  return ["connect", "getaddrinfo"].includes(error?.syscall) || error?.code === "UND_ERR_CONNECT_TIMEOUT";
+}
+
+// src/health.js
+var RECOVERY_INTERVAL = 1e3;
+var MIN_PROBE_TIMEOUT = 1e3;
+var COMPARED_ENDPOINTS = 2;
+var HealthChecks = class {
+  #cluster;
+  /** @param {import('./cluster.js').Cluster} cluster */
+  constructor(cluster) {
+    this.#cluster = cluster;
+  }
+  probeUnhealthy() {
+    for (const endpoint of this.#cluster.endpoints) {
+      if (endpoint.isUnresponsive || endpoint.isSick) this.#probeIfDue(endpoint, RECOVERY_INTERVAL);
+    }
+  }
+  /**
+   * Is called regularly while a request waits for the endpoint. The endpoint counts as unresponsive
+   * once another one responds while its own probe is overdue. A slow cluster or client does not
+   * cause that.
+   * @param {Endpoint} endpoint
+   * @param {number} interval the least time between two probes
+   */
+  suspect(endpoint, interval) {
+    this.#probeIfDue(endpoint, interval);
+    const overdueAt = endpoint.probedAt + endpoint.latencyLimit / 2;
+    const isUnanswered = endpoint.isBeingProbed && endpoint.respondedAt < endpoint.probedAt;
+    if (!isUnanswered || now() <= overdueAt) return;
+    const others = this.#cluster.endpoints.filter((other) => other !== endpoint);
+    others.sort((a, b) => a.rank - b.rank);
+    for (const other of others.slice(0, COMPARED_ENDPOINTS)) {
+      this.#probeIfDue(other, interval);
+      if (other.respondedAt > overdueAt) endpoint.isUnresponsive = true;
+    }
+  }
+  /**
+   * @param {Endpoint} endpoint
+   * @param {number} interval
+   */
+  #probeIfDue(endpoint, interval) {
+    if (!endpoint.isBeingProbed && now() - endpoint.probedAt >= interval)
+      void this.#probe(endpoint);
+  }
+  /** @param {Endpoint} endpoint */
+  async #probe(endpoint) {
+    endpoint.isBeingProbed = true;
+    endpoint.probedAt = now();
+    const exchange = new Exchange(this.#cluster, endpoint, this.#cluster.signal);
+    const timeout = Math.max(MIN_PROBE_TIMEOUT, endpoint.latencyLimit);
+    const hasEnded = await wait(exchange.probe(), timeout, { ref: false });
+    if (!hasEnded) endpoint.isUnresponsive = true;
+    exchange.close();
+    endpoint.isBeingProbed = false;
+  }
+};
+
+// src/retries.js
+var FULL_CODES = ["disk_full", "memory_full"];
+var OVERLOAD_CODES = ["overloaded", ...FULL_CODES];
+var STARTING_CODES = ["not_ready", "voters_unavailable"];
+var MAX_UNKNOWN_OUTCOMES = 5;
+var TRANSIENT_PERIOD = 1e3;
+var OVERLOAD_MEMORY = 1e3;
+var OVERLOAD_PAUSE = 100;
+var ROUND_BACKOFF = { initial: 40, max: 400 };
+var RETRY_COST = 10;
+var MAX_TOKENS = 10 * RETRY_COST;
+var RetryBudget = class {
+  #tokens = MAX_TOKENS;
+  deposit() {
+    this.#tokens = Math.min(MAX_TOKENS, this.#tokens + 1);
+  }
+  tryWithdraw() {
+    if (this.#tokens < RETRY_COST) return false;
+    this.#tokens -= RETRY_COST;
+    return true;
+  }
+};
+var RetryPolicy = class {
+  #endpoints;
+  #budget;
+  #untried;
+  /** @type {Set<Endpoint>} */
+  #failed = /* @__PURE__ */ new Set();
+  #rounds = 0;
+  #hedges = 0;
+  #refusedIds = 0;
+  #unknownOutcomes = 0;
+  #retryUntil = 0;
+  /**
+   * @param {Endpoint[]} endpoints
+   * @param {RetryBudget} budget
+   */
+  constructor(endpoints, budget) {
+    this.#endpoints = endpoints;
+    this.#untried = endpoints;
+    this.#budget = budget;
+  }
+  /**
+   * Returns the endpoints that are left in this round.
+   * @param {Endpoint} endpoint
+   */
+  recordAttempt(endpoint) {
+    this.#untried = this.#untried.filter((other) => other !== endpoint);
+    return this.#untried;
+  }
+  /** @param {Endpoint} endpoint */
+  recordSuccess(endpoint) {
+    for (const other of this.#failed) {
+      if (other !== endpoint) other.avoid();
+    }
+  }
+  /**
+   * Returns where to hedge an open attempt, or undefined to keep waiting.
+   * @param {Attempt} attempt
+   * @param {{ hasTime: boolean }} state whether a slower attempt could still finish
+   */
+  hedge(attempt, { hasTime }) {
+    const { endpoint } = attempt;
+    const hasUntried = this.#untried.length > 0;
+    const target = healthiest(hasUntried ? this.#untried : this.#endpoints);
+    const isFailover = target.rank < endpoint.rank && (hasUntried || endpoint.isUnresponsive);
+    if (!isFailover) {
+      const limit = 2.5 * endpoint.latencyLimit * 2 ** this.#hedges + attempt.slowUploadTime;
+      if (attempt.idleTime() < limit || !hasTime || !this.#budget.tryWithdraw()) return void 0;
+      this.#hedges++;
+    }
+    this.#failed.add(endpoint);
+    return target.rank > endpoint.rank ? endpoint : target;
+  }
+  /**
+   * Plans what follows a failed attempt, or returns undefined to give up. The endpoint is chosen
+   * only after the delay, when more is known.
+   * @param {Attempt} attempt
+   * @param {object} state
+   * @param {KvorumError[]} state.errors why calls are still pending
+   * @param {boolean} state.isUndecided whether a write is in doubt, or an attempt still open
+   * @returns {{ delay: number, choose(): Endpoint | undefined } | undefined}
+   */
+  retry(attempt, { errors, isUndecided }) {
+    const { endpoint } = attempt;
+    const onlyIdsRefused = errors.every(({ code }) => REFUSED_ID_CODES.includes(code));
+    if (onlyIdsRefused && this.#refusedIds <= MAX_REFUSED_IDS) {
+      this.#refusedIds++;
+      return { delay: 0, choose: () => endpoint };
+    }
+    this.#failed.add(endpoint);
+    if (errors.some((error) => error instanceof UnknownOutcomeError)) this.#unknownOutcomes++;
+    if (this.#unknownOutcomes === MAX_UNKNOWN_OUTCOMES) return void 0;
+    for (const error of errors) this.#extendRetries(attempt, error);
+    const isOverloaded = errors.some(({ code }) => OVERLOAD_CODES.includes(code));
+    if (isOverloaded) endpoint.overloadedAt = now();
+    if (isOverloaded && !isUndecided && !this.#budget.tryWithdraw()) return this.#leaveOverload();
+    const choose = () => healthiest(this.#untried);
+    if (this.#untried.length > 0) return { delay: 0, choose };
+    const delay = backoff(this.#rounds, ROUND_BACKOFF);
+    if (!isUndecided && now() + delay > this.#retryUntil) return void 0;
+    this.#rounds++;
+    this.#untried = this.#endpoints;
+    return { delay, choose };
+  }
+  /**
+   * @param {Attempt} attempt
+   * @param {KvorumError} error
+   */
+  #extendRetries(attempt, { code, status }) {
+    if (STARTING_CODES.includes(code) || attempt.isPage && status === 503) {
+      this.#retryUntil = Infinity;
+    } else if (attempt.isSent && !FULL_CODES.includes(code)) {
+      this.#retryUntil ||= now() + TRANSIENT_PERIOD;
+    }
+  }
+  /**
+   * Leaving for a node with spare capacity costs no budget. The pause lets the retries that were
+   * paid for find out whether there is one.
+   */
+  #leaveOverload() {
+    const choose = () => {
+      const candidates = this.#untried.filter(
+        ({ overloadedAt }) => now() - overloadedAt > OVERLOAD_MEMORY
+      );
+      return candidates.length > 0 ? healthiest(candidates) : void 0;
+    };
+    return choose() ? { delay: OVERLOAD_PAUSE, choose } : void 0;
+  }
+};
+
+// src/token.js
+var MAX_AGE = 1e3;
+var FAST_REFRESH = 20;
+var INITIAL_REFRESH_TIMEOUT = 2e3;
+var MAX_REFRESH_TIMEOUT = 6e4;
+function checkToken(token) {
+  if (typeof token === "string" && /^[!-~]+$/.test(token.trim())) return token.trim();
+  throw new TypeError("A token must be one word of printable ASCII characters");
+}
+var Token = class {
+  #supplier;
+  #value = "";
+  #isRejected = false;
+  #isSupplierFast = true;
+  #refreshStartedAt = -Infinity;
+  /** When the refresh that supplied the value began. A late result must not replace a newer one. */
+  #valueRequestedAt = -Infinity;
+  #nextRefreshAt = -Infinity;
+  #refreshTimeout = INITIAL_REFRESH_TIMEOUT;
+  /** @type {Deferred | undefined} */
+  #refreshing;
+  /** @type {unknown} */
+  #lastError;
+  /** @param {string | TokenSupplier | undefined} token */
+  constructor(token) {
+    if (typeof token === "function") this.#supplier = token;
+    else if (token !== void 0) this.#value = checkToken(token);
+  }
+  /**
+   * Starts a refresh if one is due.
+   * @param {AbortSignal} signal
+   * @returns {Promise<unknown> | undefined} what a request has to wait for, if anything
+   */
+  prepare(signal) {
+    if (!this.#supplier) return void 0;
+    if (now() >= this.#nextRefreshAt) void this.#refresh(this.#supplier);
+    if (!this.#refreshing) return void 0;
+    if (!this.#value || this.#isRejected) return this.#refreshing.promise;
+    const grace = this.#isSupplierFast ? this.#refreshStartedAt + FAST_REFRESH - now() : 0;
+    return grace > 0 ? wait(this.#refreshing.promise, grace, { signal }) : void 0;
+  }
+  /** @returns {Record<string, string>} */
+  headers() {
+    if (this.#value) return { Authorization: `Bearer ${this.#value}` };
+    if (!this.#supplier) return {};
+    const message = "The request was not sent, because the token function failed";
+    throw new UnavailableError(message, {}, { cause: this.#lastError });
+  }
+  /** @param {string | undefined} authorization the header that a node has rejected */
+  invalidate(authorization) {
+    if (authorization !== `Bearer ${this.#value}`) return;
+    this.#isRejected = true;
+    if (!this.#refreshing) this.#nextRefreshAt = -Infinity;
+  }
+  /**
+   * Keeps the previous token if the supplier fails. A supplier that stalls is asked again.
+   * @param {TokenSupplier} supplier
+   */
+  async #refresh(supplier) {
+    const startedAt = now();
+    this.#refreshStartedAt = startedAt;
+    this.#nextRefreshAt = startedAt + this.#refreshTimeout;
+    this.#refreshTimeout = Math.min(MAX_REFRESH_TIMEOUT, 2 * this.#refreshTimeout);
+    this.#refreshing ??= new Deferred();
+    try {
+      const value = checkToken(await supplier());
+      if (startedAt < this.#valueRequestedAt) return;
+      this.#value = value;
+      this.#valueRequestedAt = startedAt;
+    } catch (error) {
+      this.#lastError = error;
+    }
+    this.#isRejected = false;
+    this.#isSupplierFast = now() - startedAt < FAST_REFRESH;
+    this.#nextRefreshAt = now() + MAX_AGE;
+    this.#refreshTimeout = INITIAL_REFRESH_TIMEOUT;
+    this.#refreshing?.resolve();
+    this.#refreshing = void 0;
+  }
+};
+
+// src/cluster.js
+var Cluster = class {
+  #lifetime = new AbortController();
+  #requestIdPrefix = "";
+  #requestCount = 0;
+  /** Aborts when the client has closed. */
+  signal = this.#lifetime.signal;
+  writeIds = new WriteIds();
+  retryBudget = new RetryBudget();
+  /** @type {HealthChecks} */
+  healthChecks = new HealthChecks(this);
+  /** How long the last large request waited for its response to begin. */
+  lastUploadTime = 0;
+  /**
+   * @param {string[]} urls
+   * @param {ReturnType<typeof import('./settings.js').resolveSettings>} settings
+   * @param {import('./transport.js').Transport} transport
+   */
+  constructor(urls, settings, transport) {
+    this.endpoints = urls.map((url) => new Endpoint(url));
+    this.settings = settings;
+    this.token = new Token(settings.token);
+    this.transport = transport;
+  }
+  nextRequestId() {
+    this.#requestIdPrefix ||= randomHex();
+    this.#requestCount++;
+    return this.#requestIdPrefix + this.#requestCount.toString(16);
+  }
+  /**
+   * Starts a timer that neither keeps the process alive nor outlives the client.
+   * @param {number} delay
+   * @param {() => void} callback
+   */
+  schedule(delay, callback) {
+    const fire = () => {
+      removeListener();
+      callback();
+    };
+    const cancelTimer = startTimer(delay, fire, { ref: false });
+    const removeListener = onAbort(this.signal, cancelTimer);
+  }
+  async close() {
+    this.#lifetime.abort(closedError());
+    await this.transport.close?.();
+  }
+};
+
+// src/ordering.js
+var KeyQueues = class {
+  /** @type {Map<string, KeyQueue>} */
+  #queues = /* @__PURE__ */ new Map();
+  #maxRunning;
+  /** @param {number} maxRunning how many writes of one key may run at once */
+  constructor(maxRunning) {
+    this.#maxRunning = maxRunning;
+  }
+  /**
+   * @param {string} key
+   * @param {Call} call
+   * @param {Placement} placement
+   */
+  add(key, call, placement) {
+    let queue = this.#queues.get(key);
+    if (!queue && placement.isBlocking) {
+      queue = new KeyQueue(this.#maxRunning, () => this.#queues.delete(key));
+      this.#queues.set(key, queue);
+    }
+    if (queue) queue.add(call, placement);
+    else placement.outbox.add(call);
+  }
+};
+var KeyQueue = class {
+  #progress = new ChainedProgress();
+  #maxRunning;
+  #onEmpty;
+  #nextPosition = 0;
+  /**
+   * The blocking calls that have started. They precede all that wait.
+   * @type {Map<Call, Slot>}
+   */
+  #running = /* @__PURE__ */ new Map();
+  /** @type {Map<Call, Slot>} */
+  #waiting = /* @__PURE__ */ new Map();
+  /** @type {Map<Call, Slot>} */
+  #waitingReads = /* @__PURE__ */ new Map();
+  /**
+   * @param {number} maxRunning
+   * @param {() => void} onEmpty
+   */
+  constructor(maxRunning, onEmpty) {
+    this.#maxRunning = maxRunning;
+    this.#onEmpty = onEmpty;
+  }
+  get servedAt() {
+    return this.#progress.servedAt;
+  }
+  /**
+   * @param {Call} call
+   * @param {Placement} placement
+   */
+  add(call, { outbox, isBlocking }) {
+    const queue = isBlocking ? this.#waiting : this.#waitingReads;
+    queue.set(call, { outbox, position: this.#nextPosition++ });
+    call.moveTo(this);
+    this.#advance();
+  }
+  /** @param {Call} call */
+  remove(call) {
+    this.#running.delete(call);
+    this.#waiting.delete(call);
+    this.#waitingReads.delete(call);
+    this.#advance();
+    if (this.#running.size === 0) this.#onEmpty();
+  }
+  #advance() {
+    for (const [call, { outbox, position }] of this.#waitingReads) {
+      const [oldest] = this.#running.size > 0 ? this.#running.values() : this.#waiting.values();
+      if (oldest && oldest.position < position) break;
+      this.#waitingReads.delete(call);
+      outbox.add(call);
+    }
+    for (const [call, slot] of this.#waiting) {
+      const [running] = this.#running.keys();
+      const conflicts = running && (running.operation?.plain || call.operation?.plain);
+      if (conflicts || this.#running.size === this.#maxRunning) break;
+      this.#start(call, slot);
+    }
+  }
+  /**
+   * @param {Call} call
+   * @param {Slot} slot
+   */
+  #start(call, slot) {
+    const { write } = call;
+    this.#waiting.delete(call);
+    this.#running.set(call, slot);
+    if (write) write.concurrentCalls = this.#running;
+    call.onDone = () => {
+      if (call.wasServed) this.#progress.recordServed();
+      if (write) write.afterWindows(() => this.remove(call));
+      else this.remove(call);
+    };
+    slot.outbox.add(call);
+    this.#progress.setHead(call.deadline);
+  }
+};
+
+// src/json.js
+var STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+var MANY_DIGITS = /\d{16}/;
+function isBigInteger(literal) {
+  return /^-?\d+$/.test(literal) && !Number.isSafeInteger(Number(literal));
+}
+function parse(text) {
+  if (!MANY_DIGITS.test(text)) return JSON.parse(text);
+  return parseLiterals(text, { select: isBigInteger, revive: BigInt });
+}
+function parseLiterals(text, { select = () => true, revive }) {
+  const prefix = randomHex();
+  const quoted = text.replace(
+    STRING_OR_NUMBER,
+    (token) => !token.startsWith('"') && select(token) ? `"${prefix}${token}"` : token
+  );
+  return JSON.parse(quoted, (_name, value) => {
+    const isLiteral = typeof value === "string" && value.startsWith(prefix);
+    return isLiteral ? revive(value.slice(prefix.length)) : value;
+  });
+}
+function stringify(document, literalSource) {
+  let prefix = "";
+  const text = JSON.stringify(document, function(name, value) {
+    const literal = literalSource?.(this, name, value) ?? exactLiteral(value);
+    if (literal === void 0) {
+      checkSerializable(this[name], value);
+      return value;
+    }
+    prefix ||= randomHex();
+    return prefix + literal;
+  });
+  if (text === void 0)
+    throw new TypeError(`A value must be a string, bytes or JSON, got ${typeof document}`);
+  return prefix ? text.replace(new RegExp(`"${prefix}([^"]+)"`, "g"), "$1") : text;
+}
+function exactLiteral(value) {
+  if (typeof value === "bigint") return String(value);
+  if (Number.isInteger(value) && !Number.isSafeInteger(value)) return Number(value).toExponential();
+  return void 0;
+}
+function checkSerializable(original, value) {
+  if (typeof value === "number" && !Number.isFinite(value)) throw cannotHold(String(value));
+  if (typeof value !== "object") return;
+  if (ArrayBuffer.isView(original)) throw cannotHold(typeName(original));
+  if (value === null && typeName(original) === "Date") throw cannotHold("an invalid Date");
+  if (!["Object", "Array", "Null"].includes(typeName(value))) throw cannotHold(typeName(value));
+}
+function cannotHold(what) {
+  return new TypeError(
+    `JSON cannot hold ${what}; use finite numbers, arrays and plain objects, or put a Uint8Array on its own`
+  );
+}
+
+// src/responses.js
+var LineSplitter = class {
+  /** The text after the last line break. */
+  rest = "";
+  hasDroppedLine = false;
+  #length = 0;
+  #limit;
+  /** @param {number} limit */
+  constructor(limit) {
+    this.#limit = limit;
+  }
+  /**
+   * Returns the lines that the chunk completes.
+   * @param {string} chunk
+   */
+  add(chunk) {
+    const [first, ...others] = chunk.split("\n");
+    const lines = [];
+    this.#append(first);
+    for (const text of others) {
+      lines.push(this.rest);
+      this.rest = "";
+      this.#length = 0;
+      this.#append(text);
+    }
+    return lines;
+  }
+  /** @param {string} text */
+  #append(text) {
+    this.#length += text.length;
+    if (this.#length > this.#limit) {
+      this.hasDroppedLine = true;
+      this.rest = "";
+    } else {
+      this.rest += text;
+    }
+  }
+};
+function parseDocument(text) {
+  try {
+    return parse(text);
+  } catch {
+    return void 0;
+  }
+}
+function toResult({ operation, write }, document, text) {
+  if (!document) return void 0;
+  if (isProblem(document)) {
+    if (!write && document.code === "not_found") return {};
+    return { error: nodeError(document, { isWrite: Boolean(write) }) };
+  }
+  const isComplete = !write || /^\d+\.\d+$/.test(document.timestamp);
+  return isComplete && document.key === operation?.key ? { document, text } : void 0;
+}
+
+// src/attempt.js
+var BATCH_HEADERS = {
+  "Content-Type": "application/x-ndjson",
+  Accept: "application/x-ndjson",
+  "X-Kvorum-Buffer": "true"
+};
+var LARGE_REQUEST_BYTES = 4096;
+var FAST_BYTES_PER_MILLI = 2e3;
+var SLOW_BYTES_PER_MILLI = 64;
+var WINDOW_PER_ITEM = 2;
+var TIME_PROBE_INTERVAL = 5e3;
+var Attempt = class {
+  /** @type {Map<Call, KvorumError>} */
+  errors = /* @__PURE__ */ new Map();
+  /** Whether a node has rejected the request's token. */
+  isUnauthenticated = false;
+  /** Whether a node or proxy has rejected the request's size. */
+  isTooLarge = false;
+  slowUploadTime = 0;
+  #cluster;
+  #options;
+  #exchange;
+  #isWrite;
+  #path;
+  /**
+   * The calls of each item without a result, by the item's number.
+   * @type {Map<number, Call[]>}
+   */
+  #unanswered = /* @__PURE__ */ new Map();
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {AttemptOptions} options
+   */
+  constructor(cluster, options) {
+    const [first] = options.calls;
+    this.#cluster = cluster;
+    this.#options = options;
+    this.#exchange = new Exchange(cluster, options.endpoint);
+    this.#isWrite = Boolean(first.write);
+    this.#path = first.path;
+    this.endpoint = options.endpoint;
+    this.authorization = options.headers.Authorization;
+    this.isPage = Boolean(first.path);
+  }
+  get isSent() {
+    return this.#exchange.isSent;
+  }
+  idleTime() {
+    return now() - this.#exchange.activeAt;
+  }
+  close() {
+    this.#exchange.close();
+  }
+  async run() {
+    try {
+      if (this.#needsProbe()) await this.#probe();
+      if (this.#exchange.isClosed || this.#options.calls.size === 0) return;
+      if (this.#path) await this.#getPage(this.#path);
+      else await this.#postItems();
+    } catch (error) {
+      if (!(error instanceof ConnectionError || error instanceof RejectedError)) throw error;
+      if (!this.#exchange.isClosed) this.#failWithoutResponse(error);
+    }
+  }
+  /** A write needs the cluster's time, and would have an unknown outcome at a frozen node. */
+  #needsProbe() {
+    const { isUnresponsive, isSick, respondedAt } = this.endpoint;
+    if (isUnresponsive) return true;
+    if (!this.#isWrite || this.#cluster.writeIds.knowsTime) return false;
+    return isSick || now() - respondedAt > TIME_PROBE_INTERVAL;
+  }
+  async #probe() {
+    await this.#exchange.probe();
+    const hasAlternative = this.#options.alternatives.some(({ rank }) => rank < this.endpoint.rank);
+    if (this.endpoint.isSick && hasAlternative) throw new ConnectionError("the node is unhealthy");
+  }
+  /** @param {string} path */
+  async #getPage(path) {
+    const [[call]] = this.#assignItems();
+    await this.#exchange.send(path, { method: "GET", headers: this.#options.headers });
+    const document = parseDocument(await this.#exchange.text());
+    if (this.#exchange.status === 200 && Array.isArray(document?.keys))
+      this.#report(call, { document });
+    else this.#failWithResponse(document);
+  }
+  async #postItems() {
+    const calls = this.#assignItems().map(([call]) => call);
+    const bytes = calls.reduce((sum, call) => sum + call.bytes, 0);
+    const timeout = Math.min(...calls.map((call) => call.deadline.timeout));
+    this.slowUploadTime = this.#uploadTime({ bytes, timeout, rate: SLOW_BYTES_PER_MILLI });
+    const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
+    const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
+    const body = calls.map((call) => this.#toLine(call, window)).join("");
+    const headers = { ...BATCH_HEADERS, ...this.#options.headers };
+    if (calls.length > 1) headers["X-Kvorum-Order"] = "any";
+    const sentAt = now();
+    await this.#exchange.send("/kv", { method: "POST", headers, body });
+    if (bytes < LARGE_REQUEST_BYTES) this.endpoint.recordLatency(now() - sentAt);
+    else this.#cluster.lastUploadTime = now() - sentAt;
+    if (this.#exchange.status !== 200) {
+      this.#failWithResponse(parseDocument(await this.#exchange.text()));
+      return;
+    }
+    if (calls.length === 1) this.#receiveLine(await this.#exchange.text(), 1);
+    else await this.#receiveLines(calls.length);
+    this.#failWithResponse(void 0);
+  }
+  /** Identical reads share an item, because a node runs the items of one key in sequence. */
+  #assignItems() {
+    const items = /* @__PURE__ */ new Map();
+    for (const call of this.#options.calls) {
+      const identity = call.write ?? call.operation?.line;
+      const calls = items.get(identity);
+      if (calls) calls.push(call);
+      else items.set(identity, [call]);
+    }
+    for (const calls of items.values()) this.#unanswered.set(this.#unanswered.size + 1, calls);
+    return [...items.values()];
+  }
+  /**
+   * Buffers hide how long an upload takes. The estimate leaves time for a repeat, unless the
+   * network has just been slower.
+   * @param {{ bytes: number, rate: number, timeout: number }} upload
+   */
+  #uploadTime({ bytes, rate, timeout }) {
+    const estimate = Math.min(bytes / rate, timeout / 4);
+    if (bytes < LARGE_REQUEST_BYTES) return estimate;
+    return Math.max(estimate, 2 * this.#cluster.lastUploadTime);
+  }
+  /**
+   * @param {Call} call
+   * @param {number} window
+   */
+  #toLine({ operation, write, deadline }, window) {
+    const fields = write?.beginAttempt(this, { window, remaining: deadline.remaining() });
+    if (!fields) return `${operation?.line}
+`;
+    return `${operation?.line.slice(0, -1)},${JSON.stringify(fields).slice(1)}
+`;
+  }
+  /**
+   * Reports results as they arrive, so that a slow item delays no other. The last result waits for
+   * the end of the response, because its caller could not yet reuse the connection.
+   * @param {number} count
+   */
+  async #receiveLines(count) {
+    const limit = this.#cluster.settings.maxAnswerBytes;
+    const splitter = new LineSplitter(limit);
+    let position = 0;
+    let lastLine;
+    while (true) {
+      const chunk = await this.#exchange.read();
+      if (chunk === void 0) break;
+      for (const line of splitter.add(chunk)) {
+        position++;
+        if (position < count) this.#receiveLine(line, position);
+        else lastLine ??= line;
+      }
+    }
+    this.#receiveLine(lastLine ?? splitter.rest, count);
+    if (splitter.hasDroppedLine) throw tooLargeError("A response", limit);
+  }
+  /**
+   * @param {string} line
+   * @param {number} position
+   */
+  #receiveLine(line, position) {
+    const document = parseDocument(line);
+    const item = document?.item ?? position;
+    for (const [index, call] of (this.#unanswered.get(item) ?? []).entries()) {
+      const result = toResult(call, index === 0 ? document : parseDocument(line), line);
+      if (!result) return;
+      call.wasAnswered = true;
+      this.#report(call, result);
+    }
+    this.#unanswered.delete(item);
+  }
+  /** @param {any} document the response's body, if that is JSON */
+  #failWithResponse(document) {
+    const { status } = this.#exchange;
+    const isWrite = this.#isWrite;
+    this.isUnauthenticated = status === 401 && isProblem(document);
+    this.isTooLarge = status === 413;
+    this.#failUnanswered(
+      () => isProblem(document) ? nodeError(document, { isWrite }) : proxyError(status, { isWrite })
+    );
+  }
+  /** @param {Error} error */
+  #failWithoutResponse(error) {
+    if (error instanceof ConnectionError) this.endpoint.avoid();
+    if (!this.isSent && this.#unanswered.size === 0) this.#assignItems();
+    this.#failUnanswered(() => {
+      if (this.#isWrite && this.isSent) return new UnknownOutcomeError(error.message);
+      return error instanceof RejectedError ? error : new UnavailableError(error.message);
+    });
+  }
+  /** @param {() => KvorumError} createError */
+  #failUnanswered(createError) {
+    for (const calls of this.#unanswered.values()) {
+      for (const call of calls) this.#report(call, { error: createError() });
+    }
+  }
+  /**
+   * @param {Call} call
+   * @param {Result} result
+   */
+  #report(call, result) {
+    if (this.#exchange.isClosed) return;
+    if (result.error) this.errors.set(call, result.error);
+    if (!call.isDone) this.#options.onResult(call, result);
+  }
+};
+
+// src/batch.js
+var MAX_OPEN_ATTEMPTS = 3;
+var REVIEW_INTERVAL = 50;
+var PROBE_INTERVAL = 250;
+var MIN_ATTEMPT_TIME = 500;
+var Batch = class _Batch {
+  servedAt = -Infinity;
+  #cluster;
+  #listener;
+  #pending;
+  #policy;
+  #requestId;
+  /** @type {Set<Attempt>} */
+  #open = /* @__PURE__ */ new Set();
+  /**
+   * The last failure at each endpoint that was tried.
+   * @type {Map<Endpoint, string>}
+   */
+  #failures = /* @__PURE__ */ new Map();
+  #hasRefreshedToken = false;
+  #wake = () => {
+  };
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {Call[]} calls only reads, only writes, or one page
+   * @param {{ onServed(): void, releaseConnection(): void }} listener
+   */
+  constructor(cluster, calls, listener) {
+    this.#cluster = cluster;
+    this.#listener = listener;
+    this.#pending = new Set(calls);
+    this.#policy = new RetryPolicy(cluster.endpoints, cluster.retryBudget);
+    this.#requestId = cluster.nextRequestId();
+    for (const call of calls) call.moveTo(this);
+  }
+  /** The number of calls without a result. */
+  get size() {
+    return this.#pending.size;
+  }
+  /** Ends every call, and never rejects. */
+  async run() {
+    try {
+      await this.#attemptUntilDone();
+    } catch (error) {
+      this.#failAll(error);
+    }
+    for (const call of this.#pending) call.giveUp();
+    for (const attempt of this.#open) attempt.close();
+    this.#listener.releaseConnection();
+  }
+  /** @param {Call} call */
+  remove(call) {
+    this.#pending.delete(call);
+    if (call.wasServed) this.#recordServed();
+    if (this.size === 0) this.#wake();
+  }
+  describeFailure() {
+    if (this.#failures.size === 0) return void 0;
+    const failures = Array.from(this.#failures, ([{ url }, message2]) => `${url}: ${message2}`);
+    const message = `No node could handle the request. ${failures.join("; ")}`;
+    return new UnavailableError(message, { requestId: this.#requestId });
+  }
+  async #attemptUntilDone() {
+    this.#cluster.retryBudget.deposit();
+    this.#cluster.healthChecks.probeUnhealthy();
+    await this.#awaitToken();
+    this.#dropLateCalls(MIN_ATTEMPT_TIME);
+    let endpoint = healthiest(this.#cluster.endpoints);
+    while (endpoint) {
+      const openWindow = Math.max(0, ...this.#writes().map((write) => write.remainingWindow()));
+      if (openWindow > 0) await this.#waitFor({ timeout: openWindow });
+      if (this.size === 0) return;
+      const attempt = this.#startAttempt(endpoint);
+      endpoint = await this.#supervise(attempt);
+    }
+  }
+  /** @param {Endpoint} endpoint */
+  #startAttempt(endpoint) {
+    const [oldest] = this.#open;
+    if (this.#open.size === MAX_OPEN_ATTEMPTS) this.#close(oldest);
+    const attempt = new Attempt(this.#cluster, {
+      endpoint,
+      alternatives: this.#policy.recordAttempt(endpoint),
+      calls: this.#pending,
+      headers: { "X-Request-Id": this.#requestId, ...this.#cluster.token.headers() },
+      onResult: (call, result) => this.#receive(attempt, call, result)
+    });
+    this.#open.add(attempt);
+    if (!this.#failures.has(endpoint)) this.#failures.set(endpoint, "no response in time");
+    attempt.run().then(
+      () => this.#close(attempt),
+      (error) => this.#failAll(error)
+    );
+    return attempt;
+  }
+  /** @param {Attempt} attempt */
+  #close(attempt) {
+    attempt.close();
+    this.#open.delete(attempt);
+    this.#wake();
+  }
+  /**
+   * @param {Attempt} attempt
+   * @param {Call} call
+   * @param {Result} result
+   */
+  #receive(attempt, call, result) {
+    const { error } = result;
+    if (error) this.#failures.set(attempt.endpoint, error.message);
+    if (isUnrepeatable(error) && this.#open.size > 1) return;
+    if (attempt.isUnauthenticated || attempt.isTooLarge) {
+      call.write?.recordNotApplied(attempt);
+      return;
+    }
+    call.receive(attempt, result);
+    if (this.size === 0) this.#policy.recordSuccess(attempt.endpoint);
+  }
+  /**
+   * Waits until the attempt has ended or needs a hedge. Returns the next attempt's endpoint, if
+   * any.
+   * @param {Attempt} attempt
+   */
+  async #supervise(attempt) {
+    const hasEnded = () => !this.#open.has(attempt);
+    while (true) {
+      await this.#waitFor({ condition: hasEnded, timeout: REVIEW_INTERVAL });
+      if (this.size === 0) return void 0;
+      if (hasEnded()) return this.#recover(attempt);
+      const target = this.#hedge(attempt);
+      if (target) return target;
+    }
+  }
+  /** @param {Attempt} attempt */
+  #hedge(attempt) {
+    const { endpoint } = attempt;
+    if (attempt.idleTime() < endpoint.latencyLimit / 2) return void 0;
+    this.#cluster.healthChecks.suspect(endpoint, PROBE_INTERVAL);
+    if (this.#writes().some((write) => !write.canRepeat)) {
+      if (endpoint.isUnresponsive) this.#listener.releaseConnection();
+      return void 0;
+    }
+    const hasTime = [...this.#pending].some(
+      ({ deadline }) => deadline.remaining() >= deadline.timeout / 2
+    );
+    const target = this.#policy.hedge(attempt, { hasTime });
+    if (target && !attempt.isSent) this.#close(attempt);
+    return target;
+  }
+  /**
+   * Handles an attempt that has left calls pending. Returns the next attempt's endpoint, if any.
+   * @param {Attempt} attempt
+   */
+  async #recover(attempt) {
+    const errors = [...this.#pending].flatMap((call) => attempt.errors.get(call) ?? []);
+    if (attempt.isUnauthenticated && await this.#refreshToken(attempt)) return attempt.endpoint;
+    const isFinal = attempt.isUnauthenticated || attempt.isTooLarge || errors.every(isUnrepeatable);
+    if (!isFinal) return this.#retry(attempt, errors);
+    await this.#waitFor({ condition: () => this.#open.size === 0 });
+    if (attempt.isTooLarge && attempt.errors.size > 1) await this.#sendInHalves();
+    for (const [call, error] of attempt.errors) call.finish({ error });
+    return void 0;
+  }
+  /**
+   * @param {Attempt} attempt
+   * @param {KvorumError[]} errors
+   */
+  async #retry(attempt, errors) {
+    const isUndecided = this.#open.size > 0 || this.#writes().some((write) => write.isInDoubt);
+    const plan = this.#policy.retry(attempt, { errors, isUndecided });
+    if (plan?.delay) {
+      await this.#waitFor({ timeout: plan.delay });
+      if (this.#open.size === 0) this.#dropLateCalls(attempt.endpoint.latencyLimit);
+    }
+    return plan?.choose();
+  }
+  /**
+   * Returns whether there is another token to try. The rejected one may have expired just before
+   * its refresh.
+   * @param {Attempt} attempt
+   */
+  async #refreshToken(attempt) {
+    if (this.#hasRefreshedToken) return false;
+    this.#hasRefreshedToken = true;
+    await this.#awaitToken();
+    return this.#cluster.token.headers().Authorization !== attempt.authorization;
+  }
+  async #awaitToken() {
+    const refresh = this.#cluster.token.prepare(this.#cluster.signal);
+    if (!refresh) return;
+    let hasSettled = false;
+    void Promise.allSettled([refresh]).then(() => {
+      hasSettled = true;
+      this.#wake();
+    });
+    await this.#waitFor({ condition: () => hasSettled });
+  }
+  async #sendInHalves() {
+    const half = Math.ceil(this.size / 2);
+    const listener = { onServed: () => this.#recordServed(), releaseConnection() {
+    } };
+    while (this.size > 0) {
+      const calls = [...this.#pending].slice(0, half);
+      for (const call of calls) this.#pending.delete(call);
+      await new _Batch(this.#cluster, calls, listener).run();
+    }
+  }
+  /**
+   * An attempt that the deadline cuts off would turn a definite failure into an unknown outcome.
+   * @param {number} needed the time that an attempt should have
+   */
+  #dropLateCalls(needed) {
+    for (const call of this.#pending) {
+      const isLate = call.deadline.remaining() <= Math.min(needed, call.deadline.timeout / 4);
+      if (isLate && !call.write?.isInDoubt) call.giveUp();
+    }
+  }
+  /**
+   * Waits until the condition holds, the timeout has passed, or no call is left.
+   * @param {{ condition?: () => boolean, timeout?: number }} until
+   * @returns {Promise<void>}
+   */
+  #waitFor({ condition, timeout = Infinity }) {
+    return new Promise((resolve2) => {
+      const cancelTimer = startTimer(timeout, resolve2);
+      this.#wake = () => {
+        if (this.size > 0 && !condition?.()) return;
+        cancelTimer();
+        resolve2();
+      };
+      this.#wake();
+    });
+  }
+  #writes() {
+    return [...this.#pending].map((call) => call.write).filter((write) => write !== void 0);
+  }
+  #recordServed() {
+    this.servedAt = now();
+    this.#listener.onServed();
+  }
+  /** @param {any} error */
+  #failAll(error) {
+    for (const call of this.#pending) call.finish({ error });
+  }
+};
+
+// src/outbox.js
+var MAX_BATCH_CALLS = 128;
+var MAX_BATCH_BYTES = 64 * 1024;
+var MIN_CALLS_IN_FLIGHT = 64;
+var MAX_CALLS_IN_FLIGHT = 512;
+var TARGET_LATENCY = 400;
+var MAX_SKIPPED_CALLS = 256;
+var EAGER_REQUESTS = 2;
+var LINGER = 2;
+var Outbox = class {
+  servedAt = -Infinity;
+  #cluster;
+  #connections;
+  /** @type {Set<Call>} */
+  #queue = /* @__PURE__ */ new Set();
+  /** @type {Map<Batch, { isExplicit: boolean }>} */
+  #inFlight = /* @__PURE__ */ new Map();
+  #callLimit = MIN_CALLS_IN_FLIGHT;
+  #isFlushScheduled = false;
+  /** @type {(() => void) | undefined} */
+  #cancelLinger;
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {number} connections
+   */
+  constructor(cluster, connections) {
+    this.#cluster = cluster;
+    this.#connections = connections;
+  }
+  /** @param {Call} call */
+  add(call) {
+    call.moveTo(this);
+    this.#queue.add(call);
+    this.#scheduleFlush();
+  }
+  /** @param {Call} call */
+  remove(call) {
+    this.#queue.delete(call);
+    if (this.#queue.size === 0) this.#stopLingering();
+  }
+  #scheduleFlush() {
+    if (this.#isFlushScheduled || this.#queue.size === 0) return;
+    this.#isFlushScheduled = true;
+    void Promise.resolve().then(() => {
+      this.#isFlushScheduled = false;
+      if (this.#inFlight.size < EAGER_REQUESTS) this.#flush();
+      else this.#linger();
+    });
+  }
+  #flush() {
+    this.#stopLingering();
+    while (this.#queue.size > 0 && this.#hasCapacity()) this.#send(this.#takeBatch());
+    this.#linger();
+  }
+  #linger() {
+    if (this.#queue.size > 0) this.#cancelLinger ??= startTimer(LINGER, () => this.#flush());
+  }
+  #stopLingering() {
+    this.#cancelLinger?.();
+    this.#cancelLinger = void 0;
+  }
+  #hasCapacity() {
+    let calls = 0;
+    for (const [batch, { isExplicit }] of this.#inFlight) {
+      calls += isExplicit ? 1 : batch.size;
+    }
+    const limit = Math.max(this.#callLimit, this.#connections);
+    return this.#inFlight.size < this.#connections && calls < limit;
+  }
+  #takeBatch() {
+    const [first] = this.#queue;
+    const maxCalls = Math.min(MAX_BATCH_CALLS, this.#callLimit);
+    const calls = [];
+    const writtenKeys = /* @__PURE__ */ new Set();
+    let bytes = 0;
+    let skipped = 0;
+    for (const call of this.#queue) {
+      const fits = first.part || calls.length < maxCalls && bytes + call.bytes <= MAX_BATCH_BYTES;
+      const key = call.operation?.key;
+      if (call === first || fits && this.#mayShare(first, call) && !writtenKeys.has(key)) {
+        this.#queue.delete(call);
+        calls.push(call);
+        bytes += call.bytes;
+        if (call.write) writtenKeys.add(key);
+      } else {
+        skipped++;
+        if (skipped === MAX_SKIPPED_CALLS) break;
+      }
+    }
+    return calls;
+  }
+  /**
+   * @param {Call} first
+   * @param {Call} other
+   */
+  #mayShare(first, other) {
+    if (first.part || other.part) return first.part === other.part;
+    if (this.#connections === 1 || first.path || other.path) return false;
+    return Boolean(first.write) === Boolean(other.write);
+  }
+  /** @param {Call[]} calls */
+  #send(calls) {
+    const sentAt = now();
+    const batch = new Batch(this.#cluster, calls, {
+      onServed: () => this.#recordServed(sentAt),
+      releaseConnection: () => {
+        this.#inFlight.delete(batch);
+        this.#scheduleFlush();
+      }
+    });
+    this.#inFlight.set(batch, { isExplicit: Boolean(calls[0].part) });
+    void batch.run();
+  }
+  /** @param {number} sentAt */
+  #recordServed(sentAt) {
+    this.servedAt = now();
+    if (this.servedAt - sentAt < TARGET_LATENCY) {
+      this.#callLimit = Math.min(MAX_CALLS_IN_FLIGHT, this.#callLimit + 1);
+    } else {
+      this.#callLimit = Math.max(MIN_CALLS_IN_FLIGHT, this.#callLimit - 1);
+    }
+  }
+};
+
+// src/entry.js
+function encodeValue(value) {
+  if (typeof value === "string") return { json: JSON.stringify(value) };
+  const bytes = asBytes(value);
+  return bytes ? { base64: toBase64(bytes) } : { json: stringify(value) };
+}
+function decodeValue({ value, valueBase64, contentType }) {
+  if (valueBase64 !== void 0) return fromBase64(valueBase64);
+  const isBinary = contentType !== void 0 && !/^text\//i.test(contentType);
+  return isBinary && typeof value === "string" ? toUtf8(value) : value;
+}
+var Entry = class {
+  /** @param {Json} document */
+  constructor(document) {
+    const versions = document.siblings ?? [document];
+    this.key = document.key;
+    this.siblings = versions.map(decodeValue).filter((value) => value !== void 0);
+    this.etag = document.etag;
+    this.expires = document.expires ? new Date(document.expires) : void 0;
+    this.contentType = document.contentType;
+    this.timestamp = document.timestamp;
+    this.context = document.context;
+    this.value = this.siblings[0];
+    if (this.siblings.length > 1) forbidValue(this);
+  }
+};
+function forbidValue(entry) {
+  const message = `The key "${entry.key}" has ${entry.siblings.length} siblings (conflicting values). Merge the siblings of getEntry(key), and write the result with the entry's context`;
+  Object.defineProperty(entry, "value", {
+    enumerable: false,
+    get() {
+      throw new SiblingsError(message);
+    }
+  });
+}
+
+// src/operations.js
+var READ_OPTIONS = ["r", "linearizable"];
+var EXPIRY_OPTIONS = ["ttl", "expires", "w"];
+var ADD_OPTIONS = [...EXPIRY_OPTIONS, "min", "max"];
+var WRITE_OPTIONS = [
+  ...EXPIRY_OPTIONS,
+  "keepTtl",
+  "ifMatch",
+  "ifAbsent",
+  "ifPresent",
+  "context",
+  "contentType"
+];
+var FLAG_FIELDS = /* @__PURE__ */ new Map([
+  ["linearizable", { name: "r", value: "linearizable" }],
+  ["keepTtl", { name: "ttl", value: "keep" }],
+  ["ifAbsent", { name: "ifNoneMatch", value: "*" }],
+  ["ifPresent", { name: "ifMatch", value: "*" }]
+]);
+var ATOMIC_FIELDS = ["ifMatch", "ifNoneMatch", "add", "take"];
+var Operation = class _Operation {
+  #value;
+  #fields;
+  /**
+   * @param {'get' | 'put' | 'delete' | 'patch'} op
+   * @param {string} key
+   * @param {Json} fields
+   * @param {EncodedValue} [value]
+   */
+  constructor(op, key, fields, value) {
+    checkType("A key", key, "string");
+    this.#value = value;
+    this.#fields = fields;
+    this.op = op;
+    this.key = key;
+    this.line = toLine({ op, key, ...fields }, value);
+    this.bytes = utf8Length(this.line);
+    this.plain = !ATOMIC_FIELDS.some((name) => name in fields);
+  }
+  /**
+   * @param {string} key
+   * @param {ReadOptions} [options]
+   */
+  static get(key, options = {}) {
+    return new _Operation("get", key, toFields(options, READ_OPTIONS));
+  }
+  /**
+   * @param {string} key
+   * @param {unknown} value
+   * @param {WriteOptions} [options]
+   */
+  static put(key, value, options = {}) {
+    return putEncoded(key, encodeValue(value), options);
+  }
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
+  static delete(key, options = {}) {
+    return new _Operation("delete", key, toFields(options, WRITE_OPTIONS));
+  }
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
+  static expire(key, options = {}) {
+    const fields = toFields(options, WRITE_OPTIONS);
+    if (!fields.expires) fields.ttl ??= "none";
+    return new _Operation("patch", key, fields);
+  }
+  /**
+   * @param {string} key
+   * @param {number | bigint} [amount]
+   * @param {AddOptions} [options]
+   */
+  static add(key, amount = 1, options = {}) {
+    checkInteger("The amount", amount);
+    return new _Operation("patch", key, { add: String(amount), ...toFields(options, ADD_OPTIONS) });
+  }
+  /**
+   * @param {string} key
+   * @param {WriteOptions} [options]
+   */
+  static take(key, options = {}) {
+    return new _Operation("delete", key, { take: true, ...toFields(options, WRITE_OPTIONS) });
+  }
+  /**
+   * Returns the entry that was read, written or taken, or throws the result's error.
+   * @param {Result} result
+   * @returns {Entry | undefined}
+   */
+  toEntry({ document, error }) {
+    if (error) throw error;
+    if (!document || this.op === "delete" && !this.#fields.take) return void 0;
+    if (!this.#value) return new Entry(document);
+    const { json, base64 } = this.#value;
+    const { contentType } = this.#fields;
+    return new Entry({ value: json && parse(json), valueBase64: base64, contentType, ...document });
+  }
+};
+var Outcome = class {
+  #operation;
+  #result;
+  /**
+   * @param {Operation} operation
+   * @param {Result} result
+   */
+  constructor(operation, { document, error }) {
+    this.#operation = operation;
+    this.#result = { document, error };
+    this.key = operation.key;
+    this.failure = error;
+    this.succeeded = !error;
+  }
+  /**
+   * The entry that was read, written or taken. It is undefined after a delete, or if there was no
+   * value. Reading it throws the failure, if any.
+   */
+  get entry() {
+    return this.#operation.toEntry(this.#result);
+  }
+};
+function putEncoded(key, value, options) {
+  const fields = toFields(options, WRITE_OPTIONS);
+  if (value.base64 !== void 0) fields.contentType ??= "application/octet-stream";
+  return new Operation("put", key, fields, value);
+}
+function toLine(fields, value) {
+  const head = stringify(fields);
+  if (!value) return head;
+  const member = value.json ? `"value":${value.json}` : `"valueBase64":"${value.base64}"`;
+  return `${head.slice(0, -1)},${member}}`;
+}
+function toFields(options, known) {
+  const fields = {};
+  for (const [option, value] of Object.entries(checkOptions(options, known))) {
+    const field = toField(option, value);
+    if (!field) continue;
+    if (field.name in fields && fields[field.name] !== field.value) {
+      throw new TypeError(`The option ${option} contradicts another one; set only one of them`);
+    }
+    fields[field.name] = field.value;
+  }
+  return fields;
+}
+function toField(name, value) {
+  if (name === "ifMatch" && !value) {
+    throw new TypeError(
+      "ifMatch has no ETag, which usually means that the key has no value. Use ifAbsent to create the key"
+    );
+  }
+  if (value === void 0 || value === null) return void 0;
+  if (FLAG_FIELDS.has(name)) return checkFlag(name, value) ? FLAG_FIELDS.get(name) : void 0;
+  if (name === "ttl") return { name, value: `${Math.ceil(checkDuration(name, value))}ms` };
+  if (name === "min" || name === "max") checkInteger(name, value);
+  if (name === "expires" && !(typeName(value) === "Date" && Number(value) >= 0)) {
+    throw new TypeError(`expires must be a valid Date after 1970, got ${value}`);
+  }
+  return { name, value };
+}
+function checkInteger(name, value) {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) {
+    throw new RangeError(`${name} must be a safe integer or a bigint, got ${value}`);
+  }
+  if (!/^[+-]?\d+$/.test(String(value)))
+    throw new TypeError(`${name} must be an integer, got ${typeName(value)}`);
+}
+
+// src/parts.js
+var MAX_PART_ITEMS = 256;
+var MAX_PART_BYTES = 512 * 1024;
+var FAILED_LOGIN_STATUSES = [401, 429];
+var Item = class {
+  /** @type {Call | undefined} */
+  call;
+  #dispatcher;
+  #options;
+  /**
+   * @param {Dispatcher} dispatcher
+   * @param {Operation} operation
+   * @param {CallOptions} options
+   */
+  constructor(dispatcher, operation, options) {
+    this.operation = operation;
+    this.#dispatcher = dispatcher;
+    this.#options = options;
+  }
+  /** @param {Item[]} [part] the items to share a request with */
+  start(part) {
+    if (this.call) return this.call;
+    const { pendingItems } = this.#dispatcher;
+    pendingItems.startEarlier(this.operation.key, this);
+    pendingItems.delete(this);
+    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part });
+    return this.call;
+  }
+};
+var PendingItems = class {
+  /** @type {Map<string, Set<Item>>} */
+  #byKey = /* @__PURE__ */ new Map();
+  /** @param {string} key */
+  has(key) {
+    return this.#byKey.has(key);
+  }
+  /** @param {Item} item */
+  add(item) {
+    const { key } = item.operation;
+    const items = this.#byKey.get(key) ?? /* @__PURE__ */ new Set();
+    items.add(item);
+    this.#byKey.set(key, items);
+  }
+  /** @param {Item} item */
+  delete(item) {
+    const { key } = item.operation;
+    const items = this.#byKey.get(key);
+    items?.delete(item);
+    if (items?.size === 0) this.#byKey.delete(key);
+  }
+  /**
+   * @param {string} key
+   * @param {Item} [before] the first item to leave waiting
+   */
+  startEarlier(key, before) {
+    for (const item of this.#byKey.get(key) ?? []) {
+      if (item === before) return;
+      item.start();
+    }
+  }
+};
+async function runBatch(dispatcher, operations, options) {
+  const { pendingItems } = dispatcher;
+  const items = operations.map((operation) => new Item(dispatcher, operation, options));
+  for (const item of items) pendingItems.add(item);
+  const unsentError = await sendParts(items);
+  for (const item of items) pendingItems.delete(item);
+  const outcomes = [];
+  for (const { operation, call } of items) {
+    outcomes.push(new Outcome(operation, call ? await call.result : { error: unsentError }));
+  }
+  return outcomes;
+}
+async function sendParts(items) {
+  for (const part of splitBySize(items).flatMap(splitByKey)) {
+    const calls = part.map((item) => item.start(part));
+    const [{ error }] = await Promise.all(calls.map((call) => call.result));
+    const isInvalid = error instanceof RejectedError && !FAILED_LOGIN_STATUSES.includes(error.status);
+    if (!error || isInvalid || calls.some((call) => call.wasAnswered)) continue;
+    return new UnavailableError(
+      `The operation was not sent, because earlier ones in its batch failed: ${error.message}`
+    );
+  }
+  return void 0;
+}
+function splitBySize(items) {
+  const groups = [];
+  let bytes = 0;
+  for (const item of items) {
+    const group = groups.at(-1);
+    bytes += item.operation.bytes;
+    if (group && group.length < MAX_PART_ITEMS && bytes <= MAX_PART_BYTES) {
+      group.push(item);
+    } else {
+      groups.push([item]);
+      bytes = item.operation.bytes;
+    }
+  }
+  return groups;
+}
+function splitByKey(items) {
+  const rounds = [];
+  const occurrences = /* @__PURE__ */ new Map();
+  for (const item of items) {
+    const { op, key } = item.operation;
+    const round = occurrences.get(key) ?? 0;
+    occurrences.set(key, round + 1);
+    rounds[round] ??= { writes: [], reads: [] };
+    rounds[round][op === "get" ? "reads" : "writes"].push(item);
+  }
+  return rounds.flatMap(({ writes, reads }) => [writes, reads]).filter((part) => part.length > 0);
+}
+
+// src/settings.js
+var SETTINGS = [
+  "timeout",
+  "token",
+  "connections",
+  "waitQueue",
+  "retryWrites",
+  "maxAnswerBytes",
+  "fetch"
+];
+var DEFAULT_CONNECTIONS = 32;
+function resolveSettings(settings) {
+  const {
+    timeout,
+    token,
+    fetch: fetch2,
+    connections = DEFAULT_CONNECTIONS,
+    waitQueue = 1e4,
+    retryWrites = true,
+    maxAnswerBytes = 128 * 1024 * 1024
+  } = checkOptions(settings, SETTINGS);
+  if (!Number.isInteger(connections) || connections < 1) {
+    throw new RangeError(`connections must be an integer, at least 1, got ${connections}`);
+  }
+  if (fetch2) checkType("fetch", fetch2, "function");
+  return {
+    timeout: timeout ?? void 0,
+    token,
+    fetch: fetch2,
+    connections,
+    waitQueue: checkLimit("waitQueue", waitQueue),
+    retryWrites: checkFlag("retryWrites", retryWrites),
+    maxAnswerBytes: checkLimit("maxAnswerBytes", maxAnswerBytes)
+  };
+}
+
+// src/dispatcher.js
+var Dispatcher = class {
+  #keyQueues;
+  #outbox;
+  /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
+  #urgentOutbox;
+  #admitted = 0;
+  #running = 0;
+  #drained = new Deferred();
+  #admission = new AbortController();
+  /** Aborts when the client begins to close. */
+  closing = this.#admission.signal;
+  pendingItems = new PendingItems();
+  /** @param {import('./cluster.js').Cluster} cluster */
+  constructor(cluster) {
+    this.cluster = cluster;
+    this.#keyQueues = new KeyQueues(Math.max(DEFAULT_CONNECTIONS, cluster.settings.connections));
+    this.#outbox = new Outbox(cluster, cluster.settings.connections);
+    this.#urgentOutbox = new Outbox(cluster, DEFAULT_CONNECTIONS);
+  }
+  /**
+   * Runs the application's work, unless the client is closing or has too much of it.
+   * @template T
+   * @param {() => Promise<T>} work
+   */
+  async admit(work) {
+    const { connections, waitQueue } = this.cluster.settings;
+    if (this.closing.aborted) throw closedError();
+    if (this.#admitted >= connections + waitQueue) {
+      throw new UnavailableError(
+        "The request was not sent, because too many calls are waiting. Use batch(), or increase waitQueue"
+      );
+    }
+    this.#admitted++;
+    try {
+      return await this.track(work);
+    } finally {
+      this.#admitted--;
+    }
+  }
+  /**
+   * Runs work that close() waits for.
+   * @template T
+   * @param {() => Promise<T>} work
+   */
+  async track(work) {
+    this.#running++;
+    try {
+      return await work();
+    } finally {
+      this.#running--;
+      if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
+    }
+  }
+  /**
+   * @param {Operation} operation
+   * @param {DispatchOptions} options
+   */
+  start(operation, options) {
+    const call = new Call(this.cluster, { operation, part: options.part }, options);
+    options.waiters?.setHead(call.deadline);
+    const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
+    const isBlocking = Boolean(call.write) || this.pendingItems.has(operation.key);
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking });
+    return call;
+  }
+  /**
+   * Runs an operation after all earlier writes of its key, and throws if it fails.
+   * @param {Operation} operation
+   * @param {DispatchOptions} options
+   */
+  async execute(operation, options) {
+    this.pendingItems.startEarlier(operation.key);
+    const result = await this.start(operation, options).result;
+    throwIfFailed(result, options);
+    return { entry: operation.toEntry(result), text: result.text };
+  }
+  /**
+   * @param {string} path
+   * @param {CallOptions} options
+   */
+  async getPage(path, options) {
+    const call = new Call(this.cluster, { path }, options);
+    if (!call.isDone) this.#outbox.add(call);
+    const result = await call.result;
+    throwIfFailed(result, options);
+    return (
+      /** @type {{ keys: import('./errors.js').Json[], next?: string }} */
+      result.document
+    );
+  }
+  async close() {
+    this.#admission.abort(closedError());
+    const { timeout } = this.cluster.settings;
+    const deadline = new Deadline(timeout);
+    deadline.setQueue(this.#outbox);
+    if (this.#running > 0) await deadline.wait(this.#drained.promise);
+    await this.cluster.close();
+  }
+};
+function throwIfFailed({ error }, { signal }) {
+  if (error instanceof UnavailableError && error.code === "aborted") signal?.throwIfAborted();
+  if (error) throw error;
+}
+
+// src/lease.js
+var MIN_LEASE = 1e3;
+var MAX_RENEWAL_TIMEOUT = 2e3;
+var MAX_RELEASE_ATTEMPTS = 3;
+var Lease = class {
+  fencingToken = 0n;
+  /** Until when the key stays, even after a release. */
+  keptUntil = 0;
+  #dispatcher;
+  #key;
+  #id = randomHex() + randomHex();
+  #holder;
+  #ttl;
+  /** @type {string | undefined} */
+  #etag;
+  #mayBeWritten = false;
+  /** The monotonic clock may stand still while the machine sleeps, so both clocks count. */
+  #expiry = { monotonic: 0, wall: 0 };
+  /**
+   * @param {Dispatcher} dispatcher
+   * @param {string} name
+   * @param {import('./locks.js').LockOptions} options
+   */
+  constructor(dispatcher, name, options) {
+    const { lease = 2e4, margin = 1e4, atLeast = 0, holder = describeProcess() } = options;
+    checkType("A lock's name", name, "string");
+    this.name = name;
+    this.duration = checkDuration("lease", lease, { min: MIN_LEASE });
+    this.atLeast = checkDuration("atLeast", atLeast, { min: 0 });
+    this.#ttl = lease + checkDuration("margin", margin, { min: 0 });
+    this.#dispatcher = dispatcher;
+    this.#key = `lock:${name}`;
+    this.#holder = String(holder);
+  }
+  remaining() {
+    return Math.min(this.#expiry.monotonic - now(), this.#expiry.wall - Date.now());
+  }
+  /**
+   * Makes one attempt. The signal does not abort the write, because a release needs its result.
+   * @param {AbortSignal} signal
+   */
+  async acquire(signal) {
+    const found = await this.#read({ signal });
+    if (found && found.value?.id !== this.#id) throw this.#heldError(found.value);
+    signal.throwIfAborted();
+    const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
+    const ttl = Math.max(this.#ttl, this.atLeast);
+    this.#expiry = this.#nextExpiry();
+    let written;
+    try {
+      written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), {});
+    } catch (error) {
+      if (error instanceof UnknownOutcomeError) this.#mayBeWritten = true;
+      if (!(error instanceof ConditionFailedError)) throw error;
+      throw new LockHeldError(`The lock "${this.name}" was just acquired by another client`);
+    }
+    this.#mayBeWritten = true;
+    this.#etag = written?.etag;
+    if (!written?.etag || !written.timestamp || this.remaining() <= 0) {
+      throw new UnavailableError(
+        `Acquiring the lock "${this.name}" took longer than its lease. Increase the lease`
+      );
+    }
+    this.fencingToken = packed(written.timestamp);
+  }
+  /**
+   * Makes one attempt.
+   * @param {AbortSignal} signal
+   * @returns {Promise<string | undefined>} why the lock is lost, if it is
+   */
+  async renew(signal) {
+    const expiry = this.#nextExpiry();
+    const ttl = Math.max(this.#ttl, this.keptUntil - now());
+    const timeout = Math.min(this.duration / 4, MAX_RENEWAL_TIMEOUT);
+    const options = { timeout, signal, urgent: true };
+    try {
+      const renewal = this.#put({ renewed: true }, { ifMatch: this.#etag, ttl });
+      const written = await this.#execute(renewal, options);
+      if (!written?.etag) return "The lease expired before the node responded";
+      this.#etag = written.etag;
+      if (this.remaining() > 0) this.#expiry = expiry;
+      return void 0;
+    } catch (error) {
+      if (!(error instanceof ConditionFailedError)) throw error;
+    }
+    const found = await this.#read(options);
+    if (!found) return "The lock's key no longer exists";
+    if (found.value?.id !== this.#id || !found.value.renewed)
+      return "The lock is now held by another owner";
+    this.#etag = found.etag;
+    return void 0;
+  }
+  /** A failure is only logged, because the key then expires. */
+  async release() {
+    if (!this.#mayBeWritten) return;
+    try {
+      for (let attempt = 0; attempt < MAX_RELEASE_ATTEMPTS; attempt++) {
+        if (this.#etag && await this.#releaseIfMatch(this.#etag)) return;
+        const found = await this.#read({ urgent: true });
+        if (found?.value?.id !== this.#id) return;
+        this.#etag = found.etag;
+      }
+    } catch (error) {
+      if (error.code === "closed") return;
+      console.warn(
+        `kvorum: the lock ${JSON.stringify(this.name)} could not be released, and will expire. ` + error.message
+      );
+    }
+  }
+  /** @param {string} ifMatch */
+  #releaseIfMatch(ifMatch) {
+    const ttl = this.keptUntil - now();
+    const release = ttl >= 1 ? this.#put({ renewed: true, released: true }, { ifMatch, ttl }) : Operation.delete(this.#key, { ifMatch });
+    return wasApplied(this.#execute(release, { urgent: true }));
+  }
+  #nextExpiry() {
+    return { monotonic: now() + this.duration, wall: Date.now() + this.duration };
+  }
+  /**
+   * @param {{ renewed: boolean, released?: boolean }} state
+   * @param {import('./operations.js').WriteOptions} options
+   */
+  #put(state, options) {
+    return Operation.put(this.#key, { holder: this.#holder, id: this.#id, ...state }, options);
+  }
+  /** @param {DispatchOptions} options */
+  #read(options) {
+    return this.#execute(Operation.get(this.#key, { linearizable: true }), options);
+  }
+  /**
+   * @param {Operation} operation
+   * @param {DispatchOptions} options
+   */
+  async #execute(operation, options) {
+    const { entry } = await this.#dispatcher.execute(operation, options);
+    return entry;
+  }
+  /** @param {any} value */
+  #heldError(value) {
+    const state = value?.holder ? `is held by ${value.holder}` : `is blocked by another kind of value in "${this.#key}"`;
+    const suffix = value?.released ? ", for its minimum hold time" : "";
+    return new LockHeldError(`The lock "${this.name}" ${state}${suffix}`);
+  }
+};
+function describeProcess() {
+  const { pid, env } = globalThis.process ?? {};
+  if (!pid) return "a web page";
+  return env.HOSTNAME ? `process ${pid} on ${env.HOSTNAME}` : `process ${pid}`;
+}
+
+// src/lock.js
+var EXPIRY_CHECK_INTERVAL = 1e3;
+var MAX_RETRY_DELAY = 500;
+var FencedLock = class {
+  #dispatcher;
+  #lease;
+  #listener;
+  /** Aborts when the lock is closed or lost. */
+  #holding = new AbortController();
+  #loss = new AbortController();
+  /** @type {Promise<void> | undefined} */
+  #release;
+  /** @type {Error | undefined} */
+  #renewalError;
+  #cancelExpiryCheck = () => {
+  };
+  #removeCloseListener;
+  /**
+   * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {import('./lease.js').Lease} lease
+   * @param {{ onReleased(): void, onLost(): void }} listener
+   */
+  constructor(dispatcher, lease, listener) {
+    this.name = lease.name;
+    this.#dispatcher = dispatcher;
+    this.#lease = lease;
+    this.#listener = listener;
+    lease.keptUntil = now() + lease.atLeast;
+    this.#removeCloseListener = onAbort(
+      dispatcher.cluster.signal,
+      () => this.#lose("The lock's client was closed")
+    );
+    this.#watchExpiry();
+    void this.#keepRenewing();
+  }
+  /** The fencing token, which is greater than that of every earlier holder. */
+  get token() {
+    return this.#lease.fencingToken;
+  }
+  /** Aborts when the lock is lost, with a KvorumError as its reason. */
+  get signal() {
+    this.#checkExpiry();
+    return this.#loss.signal;
+  }
+  /** Returns whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+  isHeld() {
+    this.#checkExpiry();
+    return !this.#holding.signal.aborted;
+  }
+  /**
+   * Resolves with the reason when the lock is lost, and never after close().
+   * @returns {Promise<string>}
+   */
+  lost() {
+    const { signal } = this;
+    return new Promise((resolve2) => onAbort(signal, () => resolve2(signal.reason.message)));
+  }
+  /** Releases the lock. A failure is only logged, and the lock then expires. */
+  close() {
+    this.#checkExpiry();
+    this.#stopHolding();
+    this.#release ??= this.#dispatcher.track(async () => {
+      await this.#lease.release();
+      this.#listener.onReleased();
+    });
+    return this.#release;
+  }
+  /** Like close(), but ignores atLeast, so that another process can retry a failed job. */
+  closeNow() {
+    this.#lease.keptUntil = 0;
+    return this.close();
+  }
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+  #checkExpiry() {
+    if (this.#lease.remaining() > 0) return;
+    const detail = this.#renewalError ? `. Last error: ${this.#renewalError.message}` : "";
+    this.#lose(`The lease was not renewed in time${detail}`);
+  }
+  #watchExpiry() {
+    if (!this.isHeld()) return;
+    const delay = Math.min(EXPIRY_CHECK_INTERVAL, this.#lease.remaining());
+    this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
+  }
+  async #keepRenewing() {
+    const lease = this.#lease;
+    const { signal } = this.#holding;
+    while (this.isHeld()) {
+      const dueIn = lease.remaining() - lease.duration * 2 / 3;
+      const retryDelay = this.#renewalError ? Math.min(lease.duration / 10, MAX_RETRY_DELAY) : 0;
+      try {
+        await sleep(Math.max(dueIn, retryDelay), { signal, ref: false });
+        if (!this.isHeld()) return;
+        const lossReason = await lease.renew(signal);
+        if (lossReason) this.#lose(lossReason);
+        this.#renewalError = void 0;
+      } catch (error) {
+        this.#renewalError = error;
+      }
+    }
+  }
+  #stopHolding() {
+    this.#holding.abort();
+    this.#cancelExpiryCheck();
+    this.#removeCloseListener();
+  }
+  /**
+   * The key stays, because the holder may need the margin to stop its work.
+   * @param {string} reason
+   */
+  #lose(reason) {
+    if (this.#holding.signal.aborted) return;
+    this.#stopHolding();
+    this.#listener.onLost();
+    this.#loss.abort(new KvorumError(reason, { code: "lock_lost" }));
+  }
+};
+
+// src/mutex.js
+var KeyedMutex = class {
+  /** @type {Map<string, { waiters: Set<Deferred>, progress: ChainedProgress }>} */
+  #queues = /* @__PURE__ */ new Map();
+  /**
+   * @param {string} key
+   * @returns {Turn}
+   */
+  join(key) {
+    const queue = this.#queues.get(key) ?? { waiters: /* @__PURE__ */ new Set(), progress: new ChainedProgress() };
+    this.#queues.set(key, queue);
+    const waiter = new Deferred();
+    queue.waiters.add(waiter);
+    if (queue.waiters.size === 1) waiter.resolve();
+    return {
+      progress: queue.progress,
+      ready: waiter.promise,
+      hasLeft: () => !queue.waiters.has(waiter),
+      leave: () => {
+        if (!queue.waiters.delete(waiter)) return;
+        const [next] = queue.waiters;
+        if (next) next.resolve();
+        else this.#queues.delete(key);
+      }
+    };
+  }
+};
+
+// src/locks.js
+var LOCK_OPTIONS = ["maxWait", "lease", "margin", "atLeast", "holder", "signal"];
+var DEFAULT_MAX_WAIT = 1e4;
+var POLL_BACKOFF = { initial: 10, max: 250 };
+var MAX_BUSY_TIME = 3e3;
+var FAIRNESS_PAUSE = 600;
+var Locks = class {
+  #dispatcher;
+  /** Only the first caller polls, because many conditional writes of one key defeat each other. */
+  #waiters = new KeyedMutex();
+  /**
+   * The locks that were just released, and since when this client has kept each of them busy.
+   * @type {Map<string, { busySince: number }>}
+   */
+  #justReleased = /* @__PURE__ */ new Map();
+  /** @param {import('./dispatcher.js').Dispatcher} dispatcher */
+  constructor(dispatcher) {
+    this.#dispatcher = dispatcher;
+  }
+  /**
+   * @param {string} name
+   * @param {LockOptions} options
+   */
+  acquire(name, options) {
+    const dispatcher = this.#dispatcher;
+    const maxWait = options.maxWait ?? (options.atLeast ? 0 : DEFAULT_MAX_WAIT);
+    const deadline = now() + checkDuration("maxWait", maxWait, { min: 0 });
+    const lease = new Lease(dispatcher, name, options);
+    return withAnySignal(
+      [options.signal, dispatcher.closing],
+      (signal) => dispatcher.track(() => this.#poll(lease, { deadline, signal }))
+    );
+  }
+  /**
+   * @param {Lease} lease
+   * @param {{ deadline: number, signal: AbortSignal }} limits
+   */
+  async #poll(lease, { deadline, signal }) {
+    const turn = this.#waiters.join(lease.name);
+    let attempt = Promise.resolve();
+    try {
+      await wait(turn.ready, deadline - now(), { signal });
+      let busySince = this.#justReleased.get(lease.name)?.busySince;
+      for (let polls = 0; ; polls++) {
+        attempt = this.#dispatcher.admit(() => lease.acquire(signal));
+        await wait(attempt, Infinity, { signal });
+        try {
+          await attempt;
+          return this.#hold(lease, turn, busySince ?? now());
+        } catch (error) {
+          if (!isTransient(error) || now() >= deadline) throw error;
+        }
+        busySince = void 0;
+        await sleep(Math.min(backoff(polls, POLL_BACKOFF), deadline - now()), { signal });
+      }
+    } catch (error) {
+      void this.#dispatcher.track(async () => {
+        await Promise.allSettled([attempt]);
+        await lease.release();
+        turn.leave();
+      });
+      throw error;
+    }
+  }
+  /**
+   * @param {Lease} lease
+   * @param {import('./mutex.js').Turn} turn
+   * @param {number} busySince
+   */
+  #hold(lease, turn, busySince) {
+    return new FencedLock(this.#dispatcher, lease, {
+      onLost: turn.leave,
+      onReleased: () => this.#handOver(lease.name, turn, busySince)
+    });
+  }
+  /**
+   * Other processes would never find the lock free if this client's next caller always got it at
+   * once.
+   * @param {string} name
+   * @param {import('./mutex.js').Turn} turn
+   * @param {number} busySince
+   */
+  #handOver(name, turn, busySince) {
+    const { cluster } = this.#dispatcher;
+    if (now() - busySince >= MAX_BUSY_TIME) {
+      cluster.schedule(FAIRNESS_PAUSE, turn.leave);
+      return;
+    }
+    const release = { busySince };
+    this.#justReleased.set(name, release);
+    cluster.schedule(FAIRNESS_PAUSE, () => {
+      if (this.#justReleased.get(name) === release) this.#justReleased.delete(name);
+    });
+    turn.leave();
+  }
+};
+function isTransient(error) {
+  if (error instanceof RejectedError) return error.code === "level_not_reached";
+  return error instanceof KvorumError;
+}
+
+// src/watch.js
+var WATCH_OPTIONS = [
+  "state",
+  "values",
+  "exact",
+  "allEvents",
+  "since",
+  "timeout",
+  "signal"
+];
+var EventParser = class {
+  #limit;
+  #partialLine = "";
+  #endedWithReturn = false;
+  /** @type {ServerSentEvent} */
+  #event = { name: "", data: "", id: void 0 };
+  /** @param {number} limit */
+  constructor(limit) {
+    this.#limit = limit;
+  }
+  /**
+   * Yields each event that the chunk completes.
+   * @param {string} chunk
+   */
+  *add(chunk) {
+    const text = this.#endedWithReturn ? chunk.replace(/^\n/, "") : chunk;
+    this.#endedWithReturn = chunk.endsWith("\r");
+    const lines = text.split(/\r\n|\n|\r/);
+    lines[0] = this.#partialLine + lines[0];
+    this.#partialLine = lines.pop() ?? "";
+    for (const line of lines) {
+      if (line) {
+        this.#addField(line);
+        continue;
+      }
+      const event = this.#event;
+      this.#event = { name: "", data: "", id: void 0 };
+      if (event.data) yield event;
+    }
+    if (this.#partialLine.length + this.#event.data.length > this.#limit)
+      throw tooLargeError("An event", this.#limit);
+  }
+  /** @param {string} line */
+  #addField(line) {
+    const [, field, content] = /^([^:]*):? ?(.*)$/s.exec(line) ?? [];
+    if (field === "data") this.#event.data += `${content}
+`;
+    if (field === "event") this.#event.name = content;
+    if (field === "id") this.#event.id = content;
+  }
+};
+function toWatchEvent({ name: type, data, id }) {
+  const document = parse(data);
+  if (type === "error" && isProblem(document)) throw new RejectedError(document.detail, document);
+  switch (type) {
+    case "put":
+      return toPutEvent(new Entry(document));
+    case "delete":
+    case "expire":
+      return { type, key: document.key, id };
+    case "resync":
+    case "synced":
+      return { type, id };
+    case "stale":
+      return { type, problem: nodeError(document) };
+    default:
+      return void 0;
+  }
+}
+function toPutEvent(entry) {
+  const { key, siblings } = entry;
+  if (siblings.length <= 1) return { type: "put", key, entry, value: entry.value };
+  return {
+    type: "put",
+    key,
+    entry,
+    get value() {
+      return entry.value;
+    }
+  };
+}
+var Watch = class {
+  #subscription;
+  #events;
+  /**
+   * @param {Subscription} subscription
+   * @param {WatchEvent | undefined} first
+   * @param {WatchOptions} options
+   */
+  constructor(subscription, first, options) {
+    this.#subscription = subscription;
+    this.#events = this.#select(first, options);
+  }
+  /** @returns {Promise<IteratorResult<WatchEvent<T>, undefined>>} */
+  next() {
+    return this.#events.next();
+  }
+  /**
+   * Closes the watch at once. A generator would first wait for its next event.
+   * @returns {Promise<IteratorResult<WatchEvent<T>, undefined>>}
+   */
+  return() {
+    this.close();
+    return this.#events.return(void 0);
+  }
+  close() {
+    this.#subscription.stop();
+  }
+  /** @returns {AsyncIterableIterator<WatchEvent<T>>} */
+  [Symbol.asyncIterator]() {
+    return this;
+  }
+  async [Symbol.asyncDispose]() {
+    this.close();
+  }
+  /**
+   * @param {WatchEvent | undefined} first
+   * @param {WatchOptions} options
+   * @returns {AsyncGenerator<WatchEvent, undefined>}
+   */
+  async *#select(first, { allEvents, since }) {
+    let isResyncing = false;
+    for (let event = first; event; event = await this.#subscription.next()) {
+      if (event.type === "resync" && (event !== first || since !== void 0)) isResyncing = true;
+      const isChange = event.key !== void 0;
+      if (allEvents || isChange || isResyncing && event.type !== "stale") yield event;
+      if (event.type === "synced") isResyncing = false;
+    }
+  }
+};
+function openWatch(subscribe) {
+  let subscription;
+  let isClosed = false;
+  async function open() {
+    subscription = subscribe();
+    let first;
+    try {
+      first = await subscription.nextWithinTimeout();
+    } catch (error) {
+      if (!isClosed) throw error;
+    }
+    return new Watch(subscription, first, subscription.options);
+  }
+  function close() {
+    isClosed = true;
+    subscription?.stop();
+  }
+  const opening = open();
+  opening.catch(() => {
+  });
+  const iterator = {
+    next: () => opening.then((watch) => watch.next()),
+    async return() {
+      close();
+      return { done: true, value: void 0 };
+    },
+    [Symbol.asyncIterator]: () => iterator
+  };
+  return Object.assign(opening, {
+    close,
+    [Symbol.asyncIterator]: () => iterator,
+    [Symbol.asyncDispose]: async () => close()
+  });
+}
+
+// src/subscription.js
+var HEARTBEAT_TIMEOUT = 15e3;
+var MAX_CONSECUTIVE_STALE = 6;
+var REVIEW_INTERVAL2 = 100;
+var PROBE_INTERVAL2 = 500;
+var RECONNECT_BACKOFF = { initial: 100, max: 2e3 };
+var TRANSIENT_CODES = ["too_many_failed_logins", "level_not_reached"];
+var Subscription = class {
+  #cluster;
+  #prefix;
+  #request;
+  #lastEventId;
+  #clientTimeout;
+  #lifetime = new AbortController();
+  #events = this.#readFromAnyNode();
+  /** @type {KvorumError} */
+  #lastProblem = new UnavailableError("No node began the watch in time");
+  #rounds = 0;
+  #consecutiveStale = 0;
+  /**
+   * A watch at an unhealthy node has found no better one, and must not leave it again and again.
+   */
+  #toleratedRank = 0;
+  #hasRefreshedToken = false;
+  /** @type {string | undefined} */
+  #authorization;
+  /** Aborts when the watch has ended. The reason is null if it or its client was closed. */
+  signal = this.#lifetime.signal;
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {string} prefix
+   * @param {WatchOptions} options
+   */
+  constructor(cluster, prefix, options) {
+    const { exact, state, allEvents, since, signal } = options;
+    checkType("A prefix", prefix, "string");
+    for (const [name, flag] of Object.entries({ exact, state, allEvents })) checkFlag(name, flag);
+    if (exact && !prefix) throw new TypeError("An exact watch needs a key");
+    if (since !== void 0 && !/^[!-~]+$/.test(since))
+      throw new TypeError("since must be the id of an event");
+    this.options = options;
+    this.#cluster = cluster;
+    this.#prefix = prefix;
+    this.#request = toRequest(prefix, options);
+    this.#lastEventId = since;
+    this.#clientTimeout = cluster.settings.timeout ?? DEFAULT_TIMEOUT;
+    const removeCloseListener = onAbort(cluster.signal, () => this.stop());
+    const removeAbortListener = onAbort(signal, () => this.stop(signal?.reason));
+    onAbort(this.signal, () => {
+      removeCloseListener();
+      removeAbortListener();
+    });
+  }
+  /** @param {unknown} [error] */
+  stop(error = null) {
+    this.#lifetime.abort(error);
+  }
+  /** Returns the next event, or undefined once the watch was closed. */
+  async next() {
+    try {
+      const { value } = await this.#events.next();
+      this.signal.throwIfAborted();
+      return value ?? void 0;
+    } catch (error) {
+      this.stop(error);
+      if (this.signal.reason) throw this.signal.reason;
+      return void 0;
+    }
+  }
+  /** Returns the next event that is not stale. The watch fails if none comes in time. */
+  async nextWithinTimeout() {
+    const timeout = this.options.timeout ?? this.#clientTimeout;
+    const cancelTimer = startTimer(timeout, () => this.stop(this.#lastProblem));
+    try {
+      while (true) {
+        const event = await this.next();
+        if (!event) throw closedError();
+        if (event.type !== "stale") return event;
+      }
+    } finally {
+      cancelTimer();
+    }
+  }
+  /** @returns {AsyncGenerator<WatchEvent, void>} */
+  async *#readFromAnyNode() {
+    while (true) {
+      let untried = this.#cluster.endpoints;
+      while (untried.length > 0) {
+        const endpoint = healthiest(untried);
+        untried = untried.filter((other) => other !== endpoint);
+        try {
+          yield* this.#readFrom(endpoint);
+        } catch (error) {
+          this.signal.throwIfAborted();
+          const problem = toProblem(error, endpoint.url);
+          if (!this.#shouldRetry(problem)) throw problem;
+          if (this.#consecutiveStale === 0) yield this.#record({ type: "stale", problem });
+        }
+      }
+      await sleep(backoff(this.#rounds++, RECONNECT_BACKOFF), { signal: this.signal });
+    }
+  }
+  /** @param {KvorumError} problem */
+  #shouldRetry(problem) {
+    if (problem.code === "unauthenticated" && !this.#hasRefreshedToken) {
+      this.#cluster.token.invalidate(this.#authorization);
+      this.#hasRefreshedToken = true;
+      return true;
+    }
+    return problem instanceof UnavailableError || TRANSIENT_CODES.includes(problem.code);
+  }
+  /** @param {import('./endpoints.js').Endpoint} endpoint */
+  async *#readFrom(endpoint) {
+    const exchange = new Exchange(this.#cluster, endpoint, this.signal);
+    const parser = new EventParser(this.#cluster.settings.maxAnswerBytes);
+    this.#consecutiveStale = 0;
+    this.#toleratedRank = Math.min(endpoint.rank, Rank.SICK);
+    try {
+      await this.#supervise(exchange, this.#connect(exchange));
+      while (this.#consecutiveStale < MAX_CONSECUTIVE_STALE) {
+        this.#toleratedRank = Math.min(this.#toleratedRank, endpoint.rank);
+        const chunk = await this.#supervise(exchange, exchange.read());
+        if (chunk === void 0) throw new ConnectionError("the node ended the stream");
+        for (const parsed of parser.add(chunk)) {
+          const event = toWatchEvent(parsed);
+          if (event && this.#isWanted(event)) yield this.#record(event);
+        }
+      }
+    } finally {
+      exchange.close();
+    }
+  }
+  /** @param {Exchange} exchange */
+  async #connect(exchange) {
+    const { token } = this.#cluster;
+    await token.prepare(this.signal);
+    let { path } = this.#request;
+    const headers = { ...this.#request.headers, ...token.headers() };
+    if (this.#lastEventId) headers["Last-Event-ID"] = this.#lastEventId;
+    else if (this.options.state) path += "&state=true";
+    this.#authorization = headers.Authorization;
+    await exchange.send(path, { method: "GET", headers });
+    if (exchange.status === 200 && exchange.contentType.startsWith("text/event-stream")) return;
+    const document = parseDocument(await exchange.text());
+    throw document && isProblem(document) ? nodeError(document) : proxyError(exchange.status);
+  }
+  /**
+   * Waits for the node, unless it turns unhealthy.
+   * @template T
+   * @param {Exchange} exchange
+   * @param {Promise<T>} step
+   */
+  async #supervise(exchange, step) {
+    const { endpoints, healthChecks } = this.#cluster;
+    const { endpoint } = exchange;
+    const deadline = now() + (exchange.status ? HEARTBEAT_TIMEOUT : this.#clientTimeout);
+    while (true) {
+      if (await wait(step, REVIEW_INTERVAL2, { signal: this.signal })) return step;
+      healthChecks.suspect(endpoint, PROBE_INTERVAL2);
+      healthChecks.probeUnhealthy();
+      const hasStalled = endpoint.isUnresponsive && exchange.status !== 0;
+      const hasBetterNode = endpoint.rank > Math.max(this.#toleratedRank, healthiest(endpoints).rank);
+      if (hasStalled || hasBetterNode) throw new ConnectionError("the node is unhealthy");
+      if (now() > deadline)
+        throw new ConnectionError(
+          "no heartbeat. Check that the node is running, and that no proxy buffers the stream"
+        );
+    }
+  }
+  /** @param {WatchEvent} event */
+  #isWanted({ key }) {
+    return !this.options.exact || key === void 0 || key === this.#prefix;
+  }
+  /** @param {WatchEvent} event */
+  #record(event) {
+    const { type, id, problem } = event;
+    this.#consecutiveStale = problem ? this.#consecutiveStale + 1 : 0;
+    if (problem && (problem.status || !this.#lastProblem.status)) this.#lastProblem = problem;
+    if (type === "synced") {
+      this.#rounds = 0;
+      this.#hasRefreshedToken = false;
+    }
+    this.#lastEventId = id ?? this.#lastEventId;
+    return event;
+  }
+};
+function toRequest(prefix, { exact, values }) {
+  const encoded = encodeURIComponent(prefix);
+  const query = `watch=true&values=${values ?? true}`;
+  const headers = { Accept: "*/*" };
+  if (!exact || prefix === "." || prefix === "..")
+    return { path: `/kv?prefix=${encoded}&${query}`, headers };
+  return {
+    path: `/kv/${encoded}?${query}`,
+    headers: { ...headers, "X-Kvorum-Key-Checksum": crc32Hex(prefix) }
+  };
+}
+function toProblem(error, url) {
+  if (error instanceof KvorumError) return error;
+  const reason = error instanceof ConnectionError ? error.message : "the response is malformed";
+  return new UnavailableError(`The watch on ${url} failed: ${reason}`);
+}
+
+// src/mirror.js
+var MIRROR_OPTIONS = ["onChange", "onStatus", "maxBytes", "timeout", "signal"];
+var DEFAULT_MAX_BYTES = 256 * 1024 * 1024;
+var ENTRY_OVERHEAD_BYTES = 600;
+var BYTES_PER_JSON_CHARACTER = 8;
+var SYNCED_INTERVAL = 3500;
+var IDLE_TIME = 1e3;
+var LOADING = "The keys are being loaded";
+var LAGGING = `The mirror is over ${HEARTBEAT_TIMEOUT / 1e3} seconds behind. Check for a slow listener`;
+var Mirror = class _Mirror {
+  #subscription;
+  #options;
+  #maxBytes;
+  /** @type {Map<string, { entry: Entry, bytes: number }>} */
+  #entries = /* @__PURE__ */ new Map();
+  #bytes = 0;
+  /**
+   * During a resync, the keys that the node has not sent again.
+   * @type {Set<string>}
+   */
+  #unconfirmed = /* @__PURE__ */ new Set();
+  #status = stale(LOADING);
+  /** When the node sent the last synced event, which may then have waited behind slow listeners. */
+  #syncedAt = 0;
+  /** When that event was applied, plus the time spent in listeners since. */
+  #idleSince = -Infinity;
+  #isLoaded = false;
+  /**
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   */
+  constructor(subscription, options) {
+    if (options.onChange) checkType("onChange", options.onChange, "function");
+    if (options.onStatus) checkType("onStatus", options.onStatus, "function");
+    this.#subscription = subscription;
+    this.#options = options;
+    this.#maxBytes = checkLimit("maxBytes", options.maxBytes ?? DEFAULT_MAX_BYTES);
+  }
+  /**
+   * @param {Subscription} subscription
+   * @param {MirrorOptions} options
+   */
+  static async open(subscription, options) {
+    try {
+      const mirror = new _Mirror(subscription, options);
+      while (!mirror.#status.isCurrent) await mirror.#apply(await subscription.nextWithinTimeout());
+      mirror.#isLoaded = true;
+      void mirror.#keepCurrent();
+      return mirror;
+    } catch (error) {
+      subscription.stop(error);
+      throw error;
+    }
+  }
+  get size() {
+    return this.#entries.size;
+  }
+  /** @param {string} key */
+  has(key) {
+    return this.#entries.has(key);
+  }
+  /** @param {string} key */
+  get(key) {
+    return this.getEntry(key)?.value;
+  }
+  /**
+   * @param {string} key
+   * @returns {Entry<T> | undefined}
+   */
+  getEntry(key) {
+    const entry = this.#entries.get(key)?.entry;
+    if (!entry) return void 0;
+    const siblings = entry.siblings.map((value) => ({ value: copy(value) }));
+    return new Entry({ ...entry, siblings });
+  }
+  /** @returns {IterableIterator<string>} */
+  keys() {
+    return this.#entries.keys();
+  }
+  /** @returns {IterableIterator<T>} */
+  *values() {
+    for (const [, value] of this.entries()) yield value;
+  }
+  /** @returns {IterableIterator<[string, T]>} */
+  *entries() {
+    for (const [key, { entry }] of this.#entries) yield [key, copy(entry.value)];
+  }
+  [Symbol.iterator]() {
+    return this.entries();
+  }
+  isCurrent() {
+    return this.status().isCurrent;
+  }
+  /** @returns {MirrorStatus} */
+  status() {
+    const { aborted, reason } = this.#subscription.signal;
+    if (aborted)
+      return { ...stale(reason?.message ?? "The mirror or its client was closed"), hasEnded: true };
+    return this.#status.isCurrent ? this.#statusByLag() : this.#status;
+  }
+  /** Ends the watch. The keys remain readable. */
+  close() {
+    this.#subscription.stop();
+  }
+  async [Symbol.asyncDispose]() {
+    this.close();
+  }
+  #statusByLag() {
+    if (now() - this.#syncedAt > HEARTBEAT_TIMEOUT) return stale(LAGGING);
+    return { isCurrent: true, hasEnded: false, reason: "" };
+  }
+  async #keepCurrent() {
+    try {
+      while (true) {
+        const event = await this.#subscription.next();
+        if (!event) return;
+        await this.#apply(event);
+      }
+    } catch (error) {
+      this.#subscription.stop(error);
+      if (this.#options.signal?.aborted) return;
+      console.warn("kvorum: a mirror has stopped updating.", error);
+      await this.#notifyStatus();
+    }
+  }
+  /** @param {import('./watch.js').WatchEvent} event */
+  async #apply({ type, key, entry, problem }) {
+    if (key !== void 0) {
+      await this.#set(key, entry);
+      return;
+    }
+    if (type === "resync") this.#unconfirmed = new Set(this.#entries.keys());
+    if (type === "synced") await this.#finishSync();
+    const wasCurrent = this.#status.isCurrent;
+    this.#status = type === "synced" ? this.#statusByLag() : stale(problem?.message ?? LOADING);
+    if (this.#status.isCurrent !== wasCurrent) await this.#notifyStatus();
+  }
+  async #finishSync() {
+    for (const key of this.#unconfirmed) await this.#set(key, void 0);
+    const idleTime = now() - this.#idleSince;
+    const estimate = Math.min(now(), this.#syncedAt + idleTime + SYNCED_INTERVAL);
+    this.#syncedAt = idleTime >= IDLE_TIME ? now() : estimate;
+    this.#idleSince = now();
+  }
+  /**
+   * @param {string} key
+   * @param {Entry | undefined} entry
+   */
+  async #set(key, entry) {
+    this.#unconfirmed.delete(key);
+    const previous = this.#entries.get(key);
+    const isRepeatedEvent = entry ? entry.etag && entry.etag === previous?.entry.etag : !previous;
+    if (isRepeatedEvent) return;
+    const bytes = entry ? estimateBytes(entry) : 0;
+    this.#bytes += bytes - (previous?.bytes ?? 0);
+    if (this.#bytes > this.#maxBytes) {
+      const message = `The mirror exceeds its limit of ${this.#maxBytes} bytes. Use a longer prefix, or increase maxBytes`;
+      throw new RejectedError(message, { code: "too_large" });
+    }
+    if (entry) this.#entries.set(key, { entry, bytes });
+    else this.#entries.delete(key);
+    await this.#notify(() => this.#options.onChange?.(key, this.getEntry(key)));
+  }
+  #notifyStatus() {
+    return this.#notify(() => this.#options.onStatus?.(this.status()));
+  }
+  /** @param {() => unknown} listener */
+  async #notify(listener) {
+    if (!this.#isLoaded) return;
+    const startedAt = now();
+    try {
+      await listener();
+    } catch (error) {
+      console.error("kvorum: a mirror's listener failed; the mirror is still running.", error);
+    }
+    this.#idleSince += now() - startedAt;
+  }
+};
+function stale(reason) {
+  return { isCurrent: false, hasEnded: false, reason };
+}
+function estimateBytes({ key, siblings }) {
+  let bytes = ENTRY_OVERHEAD_BYTES + key.length;
+  for (const value of siblings) {
+    const isJson = typeof value !== "string" && !(value instanceof Uint8Array);
+    bytes += isJson ? BYTES_PER_JSON_CHARACTER * stringify(value, anyNumber).length : value.length;
+  }
+  return bytes;
+}
+var anyNumber = (_holder, _name, value) => value === Infinity || value === -Infinity ? "0" : void 0;
+function copy(value) {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return value.slice();
+  if (Array.isArray(value)) return value.map(copy);
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
+}
+
+// src/pacing.js
+var MAX_KEYS = 1024;
+var IDLE_GAP = 50;
+var CONFLICT_MEMORY = 1e3;
+var BUSY_TIME = 200;
+var BUSY_WRITES = 4;
+var MAX_PAUSE = 1e3;
+var MAX_RETRY_DELAY2 = 200;
+var Pacing = class {
+  #winningTime = 0;
+  #losingTime = 0;
+  #writes = 0;
+  #lastEndedAt = -Infinity;
+  #pauseUntil = 0;
+  /** @param {Span} attempt */
+  recordWrite(attempt) {
+    const duration = this.#record(attempt);
+    this.#winningTime += duration;
+    this.#writes++;
+    const isContended = this.#losingTime > 0 || this.#writes >= BUSY_WRITES;
+    if (!isContended || this.#winningTime + this.#losingTime < BUSY_TIME) return;
+    const pause = (this.#winningTime / 4 + 4 * this.#losingTime) * (0.5 + Math.random());
+    this.#pauseUntil = attempt.endedAt + Math.min(MAX_PAUSE, pause);
+    this.#winningTime = 0;
+    this.#losingTime = 0;
+    this.#writes = 0;
+  }
+  /**
+   * Returns the delay before the retry.
+   * @param {Span} attempt
+   */
+  recordConflict(attempt) {
+    const duration = this.#record(attempt);
+    this.#losingTime += duration;
+    return Math.max(1, Math.random() * Math.min(duration, MAX_RETRY_DELAY2));
+  }
+  /**
+   * Returns how long the next attempt has to wait. The pause is too short to fail an update.
+   * @param {{ time: number, remaining: number }} update
+   */
+  takePause({ time, remaining }) {
+    const pause = Math.min(this.#pauseUntil - time, remaining / 4);
+    this.#pauseUntil = 0;
+    return Math.max(0, pause);
+  }
+  /** @param {Span} attempt */
+  #record({ startedAt, endedAt }) {
+    const gap = startedAt - this.#lastEndedAt;
+    if (gap >= IDLE_GAP) {
+      this.#winningTime = 0;
+      this.#writes = 0;
+    }
+    if (gap >= CONFLICT_MEMORY) this.#losingTime = 0;
+    this.#lastEndedAt = endedAt;
+    return endedAt - startedAt;
+  }
+};
+var PacingCache = class {
+  /** @type {Map<string, Pacing>} */
+  #byKey = /* @__PURE__ */ new Map();
+  /** @param {string} key */
+  get(key) {
+    const pacing = this.#byKey.get(key) ?? new Pacing();
+    this.#byKey.delete(key);
+    this.#byKey.set(key, pacing);
+    if (this.#byKey.size > MAX_KEYS) {
+      const [leastRecent] = this.#byKey.keys();
+      this.#byKey.delete(leastRecent);
+    }
+    return pacing;
+  }
+};
+
+// src/transport.js
+function isNode() {
+  const { node, bun, deno, electron } = globalThis.process?.versions ?? {};
+  return Boolean(node) && !bun && !deno && !electron;
+}
+function fetchTransport(customFetch) {
+  return {
+    mayResend: !isNode(),
+    send(url, request) {
+      const controller = new AbortController();
+      const response = (customFetch ?? fetch)(url, {
+        ...request,
+        signal: controller.signal,
+        redirect: "manual",
+        // With a cache, a browser would hold a probe back until an earlier one has its response.
+        cache: "no-store"
+      });
+      return {
+        response: Promise.resolve(response).then(toHttpResponse),
+        abort: () => controller.abort()
+      };
+    }
+  };
+}
+function toHttpResponse({ status, headers, body }) {
+  const reader = body?.getReader();
+  const decoder = new TextDecoder();
+  return {
+    status,
+    header: (name) => headers.get(name) ?? void 0,
+    async read() {
+      const chunk = await reader?.read();
+      return chunk?.value && decoder.decode(chunk.value, { stream: true });
+    }
+  };
+}
+
+// src/numbers.js
+var DISTINCTIVE_DIGITS = 15;
+function significantDigits(literal) {
+  return literal.replace(/e.*|\D/gi, "").match(/[1-9](?:\d*[1-9])?/)?.[0] ?? "";
+}
+function isContainer(value) {
+  return typeof value === "object" && value !== null;
+}
+var Literal = class {
+  /**
+   * How the number was recognized in the new document. A path is only a guess within an array,
+   * whose elements may have moved.
+   * @type {'identity' | 'path' | undefined}
+   */
+  foundBy;
+  isInArray = false;
+  /** @param {string} text */
+  constructor(text) {
+    this.text = text;
+    this.value = Number(text);
+    this.digits = significantDigits(text);
+    this.isRounded = this.digits !== significantDigits(String(this.value));
+  }
+};
+var StoredNumbers = class {
+  /** The stored document, with a Literal in place of each number. */
+  #root;
+  /**
+   * For each object that the application was given, its counterpart below the root.
+   * @type {Map<object, any>}
+   */
+  #byIdentity = /* @__PURE__ */ new Map();
+  /**
+   * For each object of the new document, its likely counterpart.
+   * @type {Map<object, any>}
+   */
+  #counterparts = /* @__PURE__ */ new Map();
+  /** @type {Map<number, Literal[]>} */
+  #byValue = /* @__PURE__ */ new Map();
+  /**
+   * The literals of the numbers that can be recognized wherever they move.
+   * @type {Map<number, string>}
+   */
+  #distinctive = /* @__PURE__ */ new Map();
+  /** @type {Set<number>} */
+  #unrecognized = /* @__PURE__ */ new Set();
+  /**
+   * @param {string} response the node's response to the read
+   * @param {unknown} value the parsed value, before the application changes it
+   */
+  constructor(response, value) {
+    this.#root = parseLiterals(response, {
+      revive: (text) => isBigInteger(text) ? BigInt(text) : new Literal(text)
+    }).value;
+    this.#index(value, this.#root, { isInArray: false });
+    for (const [number, literals] of this.#byValue) {
+      const isLong = significantDigits(String(number)).length >= DISTINCTIVE_DIGITS;
+      if (isLong && areEqual(literals)) this.#distinctive.set(number, literals[0].text);
+    }
+  }
+  /** Returns the stored document in the layout of stringify(). */
+  original() {
+    return stringify(
+      this.#root,
+      (_holder, _name, value) => value instanceof Literal ? value.text : void 0
+    );
+  }
+  /**
+   * Returns the new document as JSON. Throws rather than guess at digits.
+   * @param {unknown} document
+   */
+  stringify(document) {
+    const json = stringify(document, (holder, name, value) => this.#visit(holder, name, value));
+    for (const [number, literals] of this.#byValue) {
+      if (this.#mayLoseDigits(number, literals)) {
+        throw new RangeError(
+          `The update was not applied, because it may have moved a number that reads as ${number} but is stored with more digits. Leave that number in its object, or store it as a string`
+        );
+      }
+    }
+    return json;
+  }
+  /**
+   * @param {unknown} value
+   * @param {any} stored
+   * @param {{ isInArray: boolean }} position
+   */
+  #index(value, stored, { isInArray }) {
+    if (stored instanceof Literal) {
+      stored.isInArray = isInArray;
+      const literals = this.#byValue.get(stored.value) ?? [];
+      literals.push(stored);
+      this.#byValue.set(stored.value, literals);
+    } else if (isContainer(value)) {
+      this.#byIdentity.set(value, stored);
+      for (const name of Object.keys(value)) {
+        this.#index(value[name], stored[name], { isInArray: isInArray || Array.isArray(value) });
+      }
+    }
+  }
+  /**
+   * @param {object} holder
+   * @param {string} name
+   * @param {unknown} value
+   */
+  #visit(holder, name, value) {
+    const isRoot = !this.#counterparts.has(holder);
+    const stored = isRoot ? this.#root : this.#counterparts.get(holder)?.[name];
+    if (isContainer(value)) this.#counterparts.set(value, this.#byIdentity.get(value) ?? stored);
+    if (typeof value !== "number") return void 0;
+    if (stored instanceof Literal && Object.is(stored.value, value)) {
+      stored.foundBy = this.#byIdentity.has(holder) && !Array.isArray(holder) ? "identity" : "path";
+      return stored.text;
+    }
+    if (!this.#distinctive.has(value)) this.#unrecognized.add(value);
+    return this.#distinctive.get(value);
+  }
+  /**
+   * @param {number} number
+   * @param {Literal[]} literals all that read as this number
+   */
+  #mayLoseDigits(number, literals) {
+    const missing = literals.filter((literal) => !literal.foundBy);
+    if (this.#unrecognized.has(number) && missing.some((literal) => literal.isRounded)) return true;
+    const movable = literals.filter(
+      (literal) => literal.isInArray && literal.foundBy !== "identity"
+    );
+    const wasGuessed = movable.some((literal) => literal.foundBy === "path");
+    const mayHaveShifted = this.#unrecognized.has(number) || movable.some((literal) => !literal.foundBy);
+    return wasGuessed && mayHaveShifted && !areEqual(movable);
+  }
+};
+function areEqual(literals) {
+  return literals.every((literal) => literal.digits === literals[0].digits);
+}
+
+// src/update.js
+var DELETE = /* @__PURE__ */ Symbol.for("kvorum.DELETE");
+var INITIAL_TURN_LIMIT = 200;
+var OUTAGE_BACKOFF = { initial: 4, max: 200 };
+var Update = class {
+  #dispatcher;
+  #request;
+  #deadline;
+  #turn;
+  #turnLimit = INITIAL_TURN_LIMIT;
+  #outages = 0;
+  #extendsDeadlines = true;
+  /**
+   * @param {import('./dispatcher.js').Dispatcher} dispatcher
+   * @param {UpdateRequest} request
+   */
+  constructor(dispatcher, request) {
+    this.#dispatcher = dispatcher;
+    this.#request = request;
+    this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
+    this.#turn = request.mutex.join(request.key);
+    this.#deadline.setQueue(this.#turn.progress);
+  }
+  /**
+   * Returns the new value.
+   * @returns {Promise<any>}
+   */
+  async run() {
+    try {
+      while (true) {
+        await this.#awaitTurn();
+        const startedAt = now();
+        try {
+          return await this.#attempt(startedAt);
+        } catch (error) {
+          this.#stopExtendingDeadlines();
+          await sleep(this.#retryDelay(error, startedAt), { signal: this.#request.signal });
+        }
+      }
+    } finally {
+      this.#turn.leave();
+    }
+  }
+  /** Only the waits of a first attempt restart default timeouts. Retries could go on for ever. */
+  #stopExtendingDeadlines() {
+    this.#extendsDeadlines = false;
+    this.#deadline.setQueue(void 0);
+  }
+  async #awaitTurn() {
+    const { key, mutex, pacing, signal } = this.#request;
+    if (this.#turn.hasLeft()) {
+      this.#turn = mutex.join(key);
+      this.#turnLimit *= 2;
+    }
+    const isReady = await this.#deadline.wait(this.#turn.ready, { signal });
+    if (!isReady)
+      throw new UnavailableError(
+        "The update was not applied: it timed out behind this client's other updates of the key"
+      );
+    const pause = pacing.takePause({ time: now(), remaining: this.#deadline.remaining() });
+    if (pause > 0) await sleep(pause, { signal });
+  }
+  /**
+   * Throws unless the error is worth a retry, and there is time for one.
+   * @param {unknown} error
+   * @param {number} startedAt
+   */
+  #retryDelay(error, startedAt) {
+    if (error instanceof ConditionFailedError) {
+      const delay2 = this.#request.pacing.recordConflict({ startedAt, endedAt: now() });
+      if (delay2 < this.#deadline.remaining()) return delay2;
+      const message = `The update was not applied: other writers kept changing the key for ${this.#deadline.timeout} ms. Increase the timeout, or use a lock`;
+      throw new ConditionFailedError(message, error.problem, { cause: error });
+    }
+    const delay = backoff(this.#outages++, OUTAGE_BACKOFF);
+    if (error instanceof UnavailableError && delay < this.#deadline.remaining()) return delay;
+    throw error;
+  }
+  /** @param {number} startedAt */
+  async #attempt(startedAt) {
+    const { key, pacing } = this.#request;
+    const { entry, text = "" } = await this.#execute(Operation.get(key, { linearizable: true }));
+    const stored = entry && new StoredValue(entry, text);
+    const value = await this.#change(entry?.value);
+    const write = stored ? this.#overwrite(stored, value) : this.#create(value);
+    if (write) {
+      await this.#execute(write);
+      pacing.recordWrite({ startedAt, endedAt: now() });
+    }
+    this.#turn.progress.recordServed();
+    return value === DELETE ? void 0 : value;
+  }
+  /** @param {unknown} value */
+  async #change(value) {
+    const { change, signal } = this.#request;
+    const changed = Promise.resolve(change(value));
+    const turnLimit = Math.min(this.#turnLimit, this.#deadline.remaining());
+    if (await wait(changed, turnLimit, { signal })) return changed;
+    this.#turn.leave();
+    this.#stopExtendingDeadlines();
+    if (await this.#deadline.wait(changed, { signal })) return changed;
+    throw new UnavailableError(
+      `The update was not applied: its function did not finish within the timeout of ${this.#deadline.timeout} ms`
+    );
+  }
+  /** @param {unknown} value */
+  #create(value) {
+    const { key, expiry } = this.#request;
+    if (value === void 0 || value === DELETE) return void 0;
+    return Operation.put(key, value, { ...expiry, ifAbsent: true });
+  }
+  /**
+   * @param {StoredValue} stored
+   * @param {unknown} value
+   */
+  #overwrite(stored, value) {
+    const { key, expiry } = this.#request;
+    if (value === void 0)
+      throw new TypeError(
+        "The function of update() returned nothing. Return the new value, or DELETE"
+      );
+    if (value === DELETE) return Operation.delete(key, { ifMatch: stored.etag, w: expiry.w });
+    const keepTtl = expiry.ttl == null && expiry.expires == null;
+    const encoded = stored.encodeSuccessor(value);
+    if (keepTtl && stored.equals(encoded)) return void 0;
+    const options = { ...expiry, keepTtl, ifMatch: stored.etag };
+    if (stored.kind !== "json" && stored.kind === kindOf(value))
+      options.contentType = stored.contentType;
+    return putEncoded(key, encoded, options);
+  }
+  /**
+   * Each request gets the whole timeout. With only the last milliseconds, a write would have an
+   * unknown outcome.
+   * @param {Operation} operation
+   */
+  #execute(operation) {
+    const { timeout, signal } = this.#request;
+    const waiters = this.#extendsDeadlines ? this.#turn.progress : void 0;
+    return this.#dispatcher.execute(operation, { timeout, signal, waiters });
+  }
+};
+var StoredValue = class {
+  #numbers;
+  #encoded;
+  /**
+   * @param {Entry} entry
+   * @param {string} response
+   */
+  constructor({ value, etag, contentType }, response) {
+    this.etag = etag;
+    this.contentType = contentType;
+    this.kind = kindOf(value);
+    this.#numbers = this.kind === "json" ? new StoredNumbers(response, value) : void 0;
+    this.#encoded = this.#numbers ? { json: this.#numbers.original() } : encodeValue(value);
+  }
+  /** @param {unknown} value */
+  encodeSuccessor(value) {
+    if (this.#numbers && kindOf(value) === "json") return { json: this.#numbers.stringify(value) };
+    return encodeValue(value);
+  }
+  /** @param {import('./entry.js').EncodedValue} other */
+  equals({ json, base64 }) {
+    return json === this.#encoded.json && base64 === this.#encoded.base64;
+  }
+};
+function kindOf(value) {
+  if (typeof value === "string") return "text";
+  return asBytes(value) ? "bytes" : "json";
+}
+
+// src/client.js
+var PAGE_SIZE = 1e3;
+var Kvorum = class {
+  #cluster;
+  #dispatcher;
+  #locks;
+  #updateMutex = new KeyedMutex();
+  #updatePacing = new PacingCache();
+  #hasWarnedOfPattern = false;
+  /**
+   * @param {string | string[]} [endpoints] the nodes, such as 'kv1:8080,kv2:8080'
+   * @param {import('./settings.js').Settings} [settings]
+   * @param {import('./transport.js').Transport} [transport] only for the entry point in Node
+   */
+  constructor(endpoints = "localhost:8080", settings = {}, transport = void 0) {
+    const urls = parseEndpoints(endpoints, "http");
+    const resolved = resolveSettings(settings);
+    this.#cluster = new Cluster(urls, resolved, transport ?? fetchTransport(resolved.fetch));
+    this.#dispatcher = new Dispatcher(this.#cluster);
+    this.#locks = new Locks(this.#dispatcher);
+  }
+  /**
+   * Returns the key's value, or undefined if it has none.
+   * @template [T=any]
+   * @param {string} key
+   * @param {ReadOptions & CallOptions} [options]
+   * @returns {Promise<MaybeValue<T>>}
+   */
+  async get(key, options) {
+    const entry = await this.getEntry(key, options);
+    return entry?.value;
+  }
+  /**
+   * Returns the key's value with its ETag and expiry, or undefined.
+   * @template [T=any]
+   * @param {string} key
+   * @param {ReadOptions & CallOptions} [options]
+   * @returns {Promise<Entry<T> | undefined>}
+   */
+  async getEntry(key, options = {}) {
+    const [read, call] = splitOptions(options, READ_OPTIONS);
+    return this.#execute(Operation.get(key, read), call);
+  }
+  /**
+   * Writes a value. Throws ConditionFailedError if a condition among the options is not met.
+   * @param {string} key
+   * @param {unknown} value
+   * @param {WriteOptions & CallOptions} [options]
+   */
+  async put(key, value, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    return (
+      /** @type {Entry} */
+      await this.#execute(Operation.put(key, value, write), call)
+    );
+  }
+  /**
+   * Writes only if the key has no value, and returns whether it did.
+   * @param {string} key
+   * @param {unknown} value
+   * @param {ExpiryOptions & CallOptions} [options]
+   */
+  async putIfAbsent(key, value, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    return wasApplied(this.#execute(Operation.put(key, value, { ...write, ifAbsent: true }), call));
+  }
+  /**
+   * Writes only if the value still has this ETag, and returns whether it did.
+   * @param {string} key
+   * @param {string | undefined} etag
+   * @param {unknown} value
+   * @param {ExpiryOptions & CallOptions} [options]
+   */
+  async replace(key, etag, value, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    return wasApplied(this.#execute(Operation.put(key, value, { ...write, ifMatch: etag }), call));
+  }
+  /**
+   * Deletes only if the value still has this ETag, and returns whether it did.
+   * @param {string} key
+   * @param {string | undefined} etag
+   * @param {CallOptions} [options]
+   */
+  async remove(key, etag, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    return wasApplied(this.#execute(Operation.delete(key, { ...write, ifMatch: etag }), call));
+  }
+  /**
+   * Deletes a key. Deleting a missing key succeeds.
+   * @param {string} key
+   * @param {WriteOptions & CallOptions} [options]
+   */
+  async delete(key, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    await this.#execute(Operation.delete(key, write), call);
+  }
+  /**
+   * Sets the expiry to `ttl` or `expires`, or removes it if there is neither. Returns false if the
+   * key has no value.
+   * @param {string} key
+   * @param {WriteOptions & CallOptions} [options]
+   */
+  async expire(key, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    const entry = await this.#execute(Operation.expire(key, write), call);
+    return entry !== void 0;
+  }
+  /**
+   * Adds atomically, and returns the sum: a number, or a bigint beyond the safe integers. Throws
+   * ConditionFailedError beyond `min` or `max`.
+   * @template {number | bigint} [T=any]
+   * @param {string} key
+   * @param {number | bigint} [amount]
+   * @param {AddOptions & CallOptions} [options]
+   * @returns {Promise<T>}
+   */
+  async add(key, amount = 1, options = {}) {
+    const [write, call] = splitOptions(options, ADD_OPTIONS);
+    const entry = await this.#execute(Operation.add(key, amount, write), call);
+    return entry?.value;
+  }
+  /**
+   * Deletes a key and returns its value, which only one caller gets. The others get undefined.
+   * @template [T=any]
+   * @param {string} key
+   * @param {WriteOptions & CallOptions} [options]
+   * @returns {Promise<MaybeValue<T>>}
+   */
+  async take(key, options = {}) {
+    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+    const entry = await this.#execute(Operation.take(key, write), call);
+    return entry?.value;
+  }
+  /**
+   * Changes a value atomically, and returns the new one. The value keeps its expiry unless the
+   * options set one.
+   * @template [T=any]
+   * @param {string} key
+   * @param {(value: MaybeValue<T>) => Replacement<T> | Promise<Replacement<T>>} change returns the
+   *   new value or DELETE, and can run several times
+   * @param {ExpiryOptions & CallOptions} [options]
+   * @returns {Promise<MaybeValue<T>>}
+   */
+  async update(key, change, options = {}) {
+    checkType("The second argument of update()", change, "function");
+    const [expiry, call] = splitOptions(options, EXPIRY_OPTIONS);
+    return withAnySignal([call.signal, this.#cluster.signal], (signal) => {
+      const pacing = this.#updatePacing.get(key);
+      const request = { ...call, key, change, expiry, signal, pacing, mutex: this.#updateMutex };
+      return this.#dispatcher.admit(() => new Update(this.#dispatcher, request).run());
+    });
+  }
+  /**
+   * Runs any number of operations, and returns their outcomes in order, also after an abort. A
+   * batch is not a transaction, and the timeout is for each of its parts.
+   * @param {Iterable<Operation>} operations
+   * @param {CallOptions} [options]
+   */
+  async batch(operations, options = {}) {
+    const call = checkOptions(options, CALL_OPTIONS);
+    const list = [...operations];
+    if (!list.every((operation) => operation instanceof Operation))
+      throw new TypeError("A batch takes operations such as Operation.get(key)");
+    return this.#dispatcher.admit(() => runBatch(this.#dispatcher, list, call));
+  }
+  /**
+   * Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page.
+   * @template [T=any]
+   * @param {string} [prefix]
+   * @param {ListOptions} [options]
+   * @returns {AsyncIterableIterator<Entry<T>>}
+   */
+  async *entries(prefix = "", options = {}) {
+    for await (const page of this.#pages({ prefix, values: true }, options)) {
+      for (const document of page) yield new Entry(document);
+    }
+  }
+  /**
+   * Like entries(), without the values.
+   * @param {string} [prefix]
+   * @param {ListOptions} [options]
+   * @returns {AsyncIterableIterator<string>}
+   */
+  async *keys(prefix = "", options = {}) {
+    for await (const page of this.#pages({ prefix, values: false }, options)) {
+      for (const { key } of page) yield key;
+    }
+  }
+  /**
+   * Watches the keys with this prefix. Iterate over the result at once, or await it to know that
+   * the watch has begun.
+   * @template [T=any]
+   * @param {string} [prefix]
+   * @param {WatchOptions} [options]
+   * @returns {PendingWatch<T>}
+   */
+  watch(prefix = "", options = {}) {
+    return openWatch(() => this.#subscribe(prefix, checkOptions(options, WATCH_OPTIONS)));
+  }
+  /**
+   * Returns a local copy of the keys with this prefix, once the copy is complete.
+   * @template [T=any]
+   * @param {string} [prefix]
+   * @param {MirrorOptions<T>} [options]
+   * @returns {Promise<Mirror<T>>}
+   */
+  async mirror(prefix = "", options = {}) {
+    const { timeout, signal } = checkOptions(options, MIRROR_OPTIONS);
+    const subscription = this.#subscribe(prefix, { state: true, timeout, signal });
+    const mirror = await Mirror.open(subscription, options);
+    if (mirror.size === 0) this.#warnIfPattern(prefix);
+    return mirror;
+  }
+  /**
+   * Acquires the lock in the key lock:NAME. Throws LockHeldError if it is still held after
+   * `maxWait`.
+   * @param {string} name
+   * @param {LockOptions} [options]
+   */
+  async lock(name, options = {}) {
+    return this.#locks.acquire(name, checkOptions(options, LOCK_OPTIONS));
+  }
+  /**
+   * Like lock(), but returns undefined if the lock is held, and by default does not wait.
+   * @param {string} name
+   * @param {LockOptions} [options]
+   */
+  async tryLock(name, options = {}) {
+    const checked = checkOptions(options, LOCK_OPTIONS);
+    try {
+      return await this.lock(name, { ...checked, maxWait: checked.maxWait ?? 0 });
+    } catch (error) {
+      if (error instanceof LockHeldError) return void 0;
+      throw error;
+    }
+  }
+  /**
+   * Runs the work under a lock, and releases the lock afterwards.
+   * @template T
+   * @param {string} name
+   * @param {(lock: FencedLock) => T | Promise<T>} work
+   * @param {LockOptions} [options]
+   */
+  async withLock(name, work, options) {
+    checkType("The second argument of withLock()", work, "function");
+    if (typeName(work).endsWith("GeneratorFunction")) {
+      throw new TypeError("A generator would run after the release. Use lock() inside it instead");
+    }
+    const lock = await this.lock(name, options);
+    try {
+      lock.signal.throwIfAborted();
+      return await work(lock);
+    } finally {
+      await lock.close();
+    }
+  }
+  /**
+   * Waits up to the timeout for running calls, ends all watches and mirrors, and closes the
+   * connections. Open locks are left to expire, because their work may still be running.
+   */
+  close() {
+    return this.#dispatcher.close();
+  }
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+  /**
+   * @param {Operation} operation
+   * @param {CallOptions} options
+   */
+  async #execute(operation, options) {
+    const dispatcher = this.#dispatcher;
+    const { entry } = await dispatcher.admit(() => dispatcher.execute(operation, options));
+    return entry;
+  }
+  /**
+   * @param {string} prefix
+   * @param {WatchOptions} options
+   */
+  #subscribe(prefix, options) {
+    this.#dispatcher.closing.throwIfAborted();
+    return new Subscription(this.#cluster, prefix, options);
+  }
+  /**
+   * @param {{ prefix: string, values: boolean }} query
+   * @param {ListOptions} options
+   */
+  async *#pages({ prefix, values }, options) {
+    const [range, call] = splitOptions(options, ["after"]);
+    let { after } = range;
+    checkType("A prefix", prefix, "string");
+    checkType("after", after ?? "", "string");
+    const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${values}`;
+    do {
+      const path = after ? `${firstPage}&after=${encodeURIComponent(after)}` : firstPage;
+      const page = await this.#dispatcher.admit(() => this.#dispatcher.getPage(path, call));
+      if (!after && page.keys.length === 0) this.#warnIfPattern(prefix);
+      yield page.keys;
+      after = page.next;
+    } while (after);
+  }
+  /**
+   * Keys may contain a star, so a prefix that looks like a pattern of Redis is not an error.
+   * @param {string} prefix
+   */
+  #warnIfPattern(prefix) {
+    if (!prefix.includes("*") || this.#hasWarnedOfPattern) return;
+    this.#hasWarnedOfPattern = true;
+    console.warn(
+      `kvorum: no key starts with ${JSON.stringify(prefix)}. A prefix is not a pattern, so leave out the *`
+    );
+  }
+};
+function splitOptions(options, known) {
+  const { timeout, signal, ...own } = checkOptions(options, [...known, ...CALL_OPTIONS]);
+  return [own, { timeout, signal }];
+}
+
+// src/node/credentials.js
+var import_node_crypto = require("node:crypto");
+var import_node_fs = require("node:fs");
+var import_promises = require("node:fs/promises");
+var import_node_path = require("node:path");
+var import_node_tls = require("node:tls");
+function fileTokenSupplier(file) {
+  const path = (0, import_node_path.resolve)(file);
+  checkToken((0, import_node_fs.readFileSync)(path, "utf8"));
+  return () => (0, import_promises.readFile)(path, "utf8");
+}
+function loadSecureContext({ authorities, certificate }) {
+  if (authorities === void 0 && certificate === void 0) return void 0;
+  const [chain, key] = typeof certificate === "string" ? [certificate, certificate] : certificate ?? [];
+  if ([authorities, chain, key].some((path) => path?.includes("-----"))) {
+    throw new TypeError("TLS settings name PEM files, not their text");
+  }
+  try {
+    const ca = readOptional(authorities);
+    if (ca) new import_node_crypto.X509Certificate(ca);
+    return (0, import_node_tls.createSecureContext)({ ca, cert: readOptional(chain), key: readOptional(key) });
+  } catch (cause) {
+    const message = "authorities and certificate must name PEM files, with an unencrypted key";
+    throw new TypeError(`${message}: ${cause}`, { cause });
+  }
+}
+function readOptional(path) {
+  return path === void 0 ? void 0 : (0, import_node_fs.readFileSync)(path);
+}
+
+// src/node/transport.js
+var import_node_http = __toESM(require("node:http"), 1);
+var import_node_https = __toESM(require("node:https"), 1);
+var import_node_url = require("node:url");
+var IDLE_TIMEOUT = 4e3;
+var TLS_IDLE_TIMEOUT = 2e4;
+var MAX_BUFFERED_CHUNKS = 16;
+var NodeTransport = class {
+  mayResend = !isNode();
+  #httpAgent = new import_node_http.default.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
+  #httpsAgent;
+  /** Most requests go to the URL of the one before, which is then not parsed again. */
+  #lastUrl = "";
+  /** @type {http.RequestOptions} */
+  #lastTarget = {};
+  /** @param {import('node:tls').SecureContext} [secureContext] */
+  constructor(secureContext) {
+    this.#httpsAgent = new import_node_https.default.Agent({
+      keepAlive: true,
+      timeout: TLS_IDLE_TIMEOUT,
+      secureContext
+    });
+  }
+  /**
+   * @param {string} url
+   * @param {HttpRequest} request
+   * @returns {PendingRequest}
+   */
+  send(url, { method, headers, body }) {
+    const { protocol, hostname, port, path } = this.#parse(url);
+    const client = protocol === "https:" ? import_node_https.default : import_node_http.default;
+    const agent = protocol === "https:" ? this.#httpsAgent : this.#httpAgent;
+    const request = client.request({ hostname, port, path, method, headers, agent });
+    const response = new Promise((resolve2, reject) => {
+      request.on("response", (message) => resolve2(new NodeResponse(message)));
+      request.on("error", reject);
+    });
+    request.end(body);
+    return { response, abort: () => request.destroy() };
+  }
+  /** Resolves once all sockets have closed. */
+  async close() {
+    const agents = [this.#httpAgent, this.#httpsAgent];
+    const pools = agents.flatMap((agent) => [
+      ...Object.values(agent.sockets),
+      ...Object.values(agent.freeSockets)
+    ]);
+    const sockets = pools.flatMap((pool) => pool ?? []);
+    const closed = sockets.map((socket) => new Promise((resolve2) => socket.once("close", resolve2)));
+    for (const agent of agents) agent.destroy();
+    await Promise.all(closed);
+  }
+  /** @param {string} url */
+  #parse(url) {
+    if (url !== this.#lastUrl) {
+      this.#lastTarget = (0, import_node_url.urlToHttpOptions)(new URL(url));
+      this.#lastUrl = url;
+    }
+    return this.#lastTarget;
+  }
+};
+var NodeResponse = class {
+  #message;
+  /** @type {string[]} */
+  #chunks = [];
+  /** @type {Error | undefined} */
+  #error;
+  /** @type {(value?: unknown) => void} */
+  #wakeReader = () => {
+  };
+  /** @param {http.IncomingMessage} message */
+  constructor(message) {
+    this.#message = message;
+    this.status = message.statusCode ?? 0;
+    message.setEncoding("utf8");
+    message.on("data", (chunk) => {
+      this.#chunks.push(chunk);
+      if (this.#chunks.length >= MAX_BUFFERED_CHUNKS) message.pause();
+      this.#wakeReader();
+    });
+    message.on("end", () => this.#wakeReader());
+    message.on("close", () => {
+      if (!message.readableEnded) this.#error = new Error("the connection closed");
+      this.#wakeReader();
+    });
+  }
+  /** @param {string} name */
+  header(name) {
+    return this.#message.headers[name]?.toString();
+  }
+  async read() {
+    while (this.#chunks.length === 0 && !this.#message.readableEnded) {
+      if (this.#error) throw this.#error;
+      this.#message.resume();
+      await new Promise((resolve2) => {
+        this.#wakeReader = resolve2;
+      });
+    }
+    return this.#chunks.shift();
+  }
+};
+
+// src/node.js
+var NODE_SETTINGS = [...SETTINGS, "tokenFile", "authorities", "certificate"];
+var Kvorum2 = class extends Kvorum {
+  /**
+   * @param {string | string[]} [endpoints] the nodes, such as 'kv1:8080,kv2:8080'
+   * @param {import('./settings.js').Settings & FileSettings} [settings]
+   */
+  constructor(endpoints = "localhost:8080", settings = {}) {
+    const { tokenFile, authorities, certificate, ...portable } = checkOptions(
+      settings,
+      NODE_SETTINGS
+    );
+    const secureContext = loadSecureContext({ authorities, certificate });
+    if (secureContext && portable.fetch)
+      throw new TypeError("Set either fetch, or authorities and certificate");
+    if (tokenFile !== void 0) {
+      if (portable.token !== void 0) throw new TypeError("Set either token or tokenFile");
+      portable.token = fileTokenSupplier(tokenFile);
+    }
+    const urls = parseEndpoints(endpoints, secureContext ? "https" : "http");
+    const usesNodeHttp = secureContext || isNode() && !portable.fetch;
+    super(urls, portable, usesNodeHttp ? new NodeTransport(secureContext) : void 0);
+  }
+};
+// Annotate the CommonJS export names for ESM import in node:
+0 && (module.exports = {
+  ConditionFailedError,
+  DELETE,
+  Entry,
+  FencedLock,
+  Kvorum,
+  KvorumError,
+  LockHeldError,
+  Mirror,
+  Operation,
+  Outcome,
+  RejectedError,
+  SiblingsError,
+  UnavailableError,
+  UnknownOutcomeError,
+  Watch
+});

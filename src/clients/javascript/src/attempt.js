@@ -1,0 +1,272 @@
+// Operations always travel as a batch, even alone. No URL library or proxy rewrites a key in a
+// body, proxies do not repeat a POST, and a browser needs only one preflight.
+
+import {
+  ConnectionError,
+  isProblem,
+  nodeError,
+  proxyError,
+  RejectedError,
+  tooLargeError,
+  UnavailableError,
+  UnknownOutcomeError,
+} from './errors.js';
+import { Exchange } from './exchange.js';
+import { LineSplitter, parseDocument, toResult } from './responses.js';
+import { now } from './time.js';
+
+/** @import { Call, Result } from './call.js' */
+/** @import { Endpoint } from './endpoints.js' */
+/** @import { KvorumError } from './errors.js' */
+
+/**
+ * @typedef {object} AttemptOptions
+ * @property {Endpoint} endpoint
+ * @property {Endpoint[]} alternatives the endpoints that could be tried instead
+ * @property {Set<Call>} calls the batch's pending calls
+ * @property {Record<string, string>} headers
+ * @property {(call: Call, result: Result) => void} onResult
+ */
+
+const BATCH_HEADERS = {
+  'Content-Type': 'application/x-ndjson',
+  Accept: 'application/x-ndjson',
+  'X-Kvorum-Buffer': 'true',
+};
+/** The duration of a larger request says more about the network than about the node. */
+const LARGE_REQUEST_BYTES = 4096;
+// A window assumes a fast network, because a failover has to wait for it to close. A hedge assumes
+// a slow one, because it would make both uploads late.
+const FAST_BYTES_PER_MILLI = 2000;
+const SLOW_BYTES_PER_MILLI = 64;
+const WINDOW_PER_ITEM = 2;
+const TIME_PROBE_INTERVAL = 5000;
+
+/**
+ * One attempt of a batch at one endpoint. It reports a result for each call, unless it is closed.
+ */
+export class Attempt {
+  /** @type {Map<Call, KvorumError>} */
+  errors = new Map();
+  /** Whether a node has rejected the request's token. */
+  isUnauthenticated = false;
+  /** Whether a node or proxy has rejected the request's size. */
+  isTooLarge = false;
+  slowUploadTime = 0;
+  #cluster;
+  #options;
+  #exchange;
+  #isWrite;
+  #path;
+  /**
+   * The calls of each item without a result, by the item's number.
+   * @type {Map<number, Call[]>}
+   */
+  #unanswered = new Map();
+
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {AttemptOptions} options
+   */
+  constructor(cluster, options) {
+    const [first] = options.calls;
+    this.#cluster = cluster;
+    this.#options = options;
+    this.#exchange = new Exchange(cluster, options.endpoint);
+    this.#isWrite = Boolean(first.write);
+    this.#path = first.path;
+    this.endpoint = options.endpoint;
+    this.authorization = options.headers.Authorization;
+    this.isPage = Boolean(first.path);
+  }
+
+  get isSent() {
+    return this.#exchange.isSent;
+  }
+
+  idleTime() {
+    return now() - this.#exchange.activeAt;
+  }
+
+  close() {
+    this.#exchange.close();
+  }
+
+  async run() {
+    try {
+      if (this.#needsProbe()) await this.#probe();
+      if (this.#exchange.isClosed || this.#options.calls.size === 0) return;
+      if (this.#path) await this.#getPage(this.#path);
+      else await this.#postItems();
+    } catch (error) {
+      if (!(error instanceof ConnectionError || error instanceof RejectedError)) throw error;
+      if (!this.#exchange.isClosed) this.#failWithoutResponse(error);
+    }
+  }
+
+  /** A write needs the cluster's time, and would have an unknown outcome at a frozen node. */
+  #needsProbe() {
+    const { isUnresponsive, isSick, respondedAt } = this.endpoint;
+    if (isUnresponsive) return true;
+    if (!this.#isWrite || this.#cluster.writeIds.knowsTime) return false;
+    return isSick || now() - respondedAt > TIME_PROBE_INTERVAL;
+  }
+
+  async #probe() {
+    await this.#exchange.probe();
+    const hasAlternative = this.#options.alternatives.some(({ rank }) => rank < this.endpoint.rank);
+    if (this.endpoint.isSick && hasAlternative) throw new ConnectionError('the node is unhealthy');
+  }
+
+  /** @param {string} path */
+  async #getPage(path) {
+    const [[call]] = this.#assignItems();
+    await this.#exchange.send(path, { method: 'GET', headers: this.#options.headers });
+    const document = parseDocument(await this.#exchange.text());
+    if (this.#exchange.status === 200 && Array.isArray(document?.keys))
+      this.#report(call, { document });
+    else this.#failWithResponse(document);
+  }
+
+  async #postItems() {
+    const calls = this.#assignItems().map(([call]) => call);
+    const bytes = calls.reduce((sum, call) => sum + call.bytes, 0);
+    const timeout = Math.min(...calls.map((call) => call.deadline.timeout));
+    this.slowUploadTime = this.#uploadTime({ bytes, timeout, rate: SLOW_BYTES_PER_MILLI });
+    // A node chooses the timestamp only when it has the whole value, so the window covers the
+    // upload.
+    const uploadTime = this.#uploadTime({ bytes, timeout, rate: FAST_BYTES_PER_MILLI });
+    const window = this.endpoint.latencyLimit + WINDOW_PER_ITEM * calls.length + uploadTime;
+    const body = calls.map((call) => this.#toLine(call, window)).join('');
+    /** @type {Record<string, string>} */
+    const headers = { ...BATCH_HEADERS, ...this.#options.headers };
+    if (calls.length > 1) headers['X-Kvorum-Order'] = 'any';
+
+    const sentAt = now();
+    await this.#exchange.send('/kv', { method: 'POST', headers, body });
+    if (bytes < LARGE_REQUEST_BYTES) this.endpoint.recordLatency(now() - sentAt);
+    else this.#cluster.lastUploadTime = now() - sentAt;
+
+    if (this.#exchange.status !== 200) {
+      this.#failWithResponse(parseDocument(await this.#exchange.text()));
+      return;
+    }
+    if (calls.length === 1) this.#receiveLine(await this.#exchange.text(), 1);
+    else await this.#receiveLines(calls.length);
+    this.#failWithResponse(undefined);
+  }
+
+  /** Identical reads share an item, because a node runs the items of one key in sequence. */
+  #assignItems() {
+    /** @type {Map<unknown, Call[]>} */
+    const items = new Map();
+    for (const call of this.#options.calls) {
+      const identity = call.write ?? call.operation?.line;
+      const calls = items.get(identity);
+      if (calls) calls.push(call);
+      else items.set(identity, [call]);
+    }
+    for (const calls of items.values()) this.#unanswered.set(this.#unanswered.size + 1, calls);
+    return [...items.values()];
+  }
+
+  /**
+   * Buffers hide how long an upload takes. The estimate leaves time for a repeat, unless the
+   * network has just been slower.
+   * @param {{ bytes: number, rate: number, timeout: number }} upload
+   */
+  #uploadTime({ bytes, rate, timeout }) {
+    const estimate = Math.min(bytes / rate, timeout / 4);
+    if (bytes < LARGE_REQUEST_BYTES) return estimate;
+    return Math.max(estimate, 2 * this.#cluster.lastUploadTime);
+  }
+
+  /**
+   * @param {Call} call
+   * @param {number} window
+   */
+  #toLine({ operation, write, deadline }, window) {
+    const fields = write?.beginAttempt(this, { window, remaining: deadline.remaining() });
+    if (!fields) return `${operation?.line}\n`;
+    return `${operation?.line.slice(0, -1)},${JSON.stringify(fields).slice(1)}\n`;
+  }
+
+  /**
+   * Reports results as they arrive, so that a slow item delays no other. The last result waits for
+   * the end of the response, because its caller could not yet reuse the connection.
+   * @param {number} count
+   */
+  async #receiveLines(count) {
+    const limit = this.#cluster.settings.maxAnswerBytes;
+    const splitter = new LineSplitter(limit);
+    let position = 0;
+    let lastLine;
+    while (true) {
+      const chunk = await this.#exchange.read();
+      if (chunk === undefined) break;
+      for (const line of splitter.add(chunk)) {
+        position++;
+        if (position < count) this.#receiveLine(line, position);
+        else lastLine ??= line;
+      }
+    }
+    this.#receiveLine(lastLine ?? splitter.rest, count);
+    if (splitter.hasDroppedLine) throw tooLargeError('A response', limit);
+  }
+
+  /**
+   * @param {string} line
+   * @param {number} position
+   */
+  #receiveLine(line, position) {
+    const document = parseDocument(line);
+    const item = document?.item ?? position;
+    for (const [index, call] of (this.#unanswered.get(item) ?? []).entries()) {
+      // Callers that share an item must not share a mutable value.
+      const result = toResult(call, index === 0 ? document : parseDocument(line), line);
+      if (!result) return;
+      call.wasAnswered = true;
+      this.#report(call, result);
+    }
+    this.#unanswered.delete(item);
+  }
+
+  /** @param {any} document the response's body, if that is JSON */
+  #failWithResponse(document) {
+    const { status } = this.#exchange;
+    const isWrite = this.#isWrite;
+    this.isUnauthenticated = status === 401 && isProblem(document);
+    this.isTooLarge = status === 413;
+    this.#failUnanswered(() =>
+      isProblem(document) ? nodeError(document, { isWrite }) : proxyError(status, { isWrite }),
+    );
+  }
+
+  /** @param {Error} error */
+  #failWithoutResponse(error) {
+    if (error instanceof ConnectionError) this.endpoint.avoid();
+    // After a failed probe, the calls have no items yet.
+    if (!this.isSent && this.#unanswered.size === 0) this.#assignItems();
+    this.#failUnanswered(() => {
+      if (this.#isWrite && this.isSent) return new UnknownOutcomeError(error.message);
+      return error instanceof RejectedError ? error : new UnavailableError(error.message);
+    });
+  }
+
+  /** @param {() => KvorumError} createError */
+  #failUnanswered(createError) {
+    for (const calls of this.#unanswered.values()) {
+      for (const call of calls) this.#report(call, { error: createError() });
+    }
+  }
+
+  /**
+   * @param {Call} call
+   * @param {Result} result
+   */
+  #report(call, result) {
+    if (this.#exchange.isClosed) return;
+    if (result.error) this.errors.set(call, result.error);
+    if (!call.isDone) this.#options.onResult(call, result);
+  }
+}

@@ -1,0 +1,62 @@
+import { randomHex } from './bytes.js';
+import { Endpoint } from './endpoints.js';
+import { closedError } from './errors.js';
+import { HealthChecks } from './health.js';
+import { RetryBudget } from './retries.js';
+import { onAbort, startTimer } from './time.js';
+import { Token } from './token.js';
+import { WriteIds } from './writes.js';
+
+/**
+ * What the calls, watches and locks of one client know about the cluster, and how they reach it.
+ */
+export class Cluster {
+  #lifetime = new AbortController();
+  #requestIdPrefix = '';
+  #requestCount = 0;
+  /** Aborts when the client has closed. */
+  signal = this.#lifetime.signal;
+  writeIds = new WriteIds();
+  retryBudget = new RetryBudget();
+  /** @type {HealthChecks} */
+  healthChecks = new HealthChecks(this);
+  /** How long the last large request waited for its response to begin. */
+  lastUploadTime = 0;
+
+  /**
+   * @param {string[]} urls
+   * @param {ReturnType<typeof import('./settings.js').resolveSettings>} settings
+   * @param {import('./transport.js').Transport} transport
+   */
+  constructor(urls, settings, transport) {
+    this.endpoints = urls.map((url) => new Endpoint(url));
+    this.settings = settings;
+    this.token = new Token(settings.token);
+    this.transport = transport;
+  }
+
+  nextRequestId() {
+    this.#requestIdPrefix ||= randomHex();
+    this.#requestCount++;
+    return this.#requestIdPrefix + this.#requestCount.toString(16);
+  }
+
+  /**
+   * Starts a timer that neither keeps the process alive nor outlives the client.
+   * @param {number} delay
+   * @param {() => void} callback
+   */
+  schedule(delay, callback) {
+    const fire = () => {
+      removeListener();
+      callback();
+    };
+    const cancelTimer = startTimer(delay, fire, { ref: false });
+    const removeListener = onAbort(this.signal, cancelTimer);
+  }
+
+  async close() {
+    this.#lifetime.abort(closedError());
+    await this.transport.close?.();
+  }
+}

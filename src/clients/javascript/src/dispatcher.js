@@ -1,0 +1,137 @@
+import { Call } from './call.js';
+import { Deadline } from './deadline.js';
+import { closedError, UnavailableError } from './errors.js';
+import { KeyQueues } from './ordering.js';
+import { Outbox } from './outbox.js';
+import { PendingItems } from './parts.js';
+import { DEFAULT_CONNECTIONS } from './settings.js';
+import { Deferred } from './time.js';
+
+/** @import { CallOptions, Result } from './call.js' */
+/** @import { Operation } from './operations.js' */
+
+/**
+ * @typedef {object} QueueOptions
+ * @property {boolean} [urgent] whether the call bypasses the application's calls
+ * @property {object} [part] the part of an explicit batch that the call belongs to
+ * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
+ */
+
+/** @typedef {CallOptions & QueueOptions} DispatchOptions */
+
+/** Admits a client's work, starts its calls, and waits for them when the client closes. */
+export class Dispatcher {
+  #keyQueues;
+  #outbox;
+  /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
+  #urgentOutbox;
+  #admitted = 0;
+  #running = 0;
+  #drained = new Deferred();
+  #admission = new AbortController();
+  /** Aborts when the client begins to close. */
+  closing = this.#admission.signal;
+  pendingItems = new PendingItems();
+
+  /** @param {import('./cluster.js').Cluster} cluster */
+  constructor(cluster) {
+    this.cluster = cluster;
+    this.#keyQueues = new KeyQueues(Math.max(DEFAULT_CONNECTIONS, cluster.settings.connections));
+    this.#outbox = new Outbox(cluster, cluster.settings.connections);
+    this.#urgentOutbox = new Outbox(cluster, DEFAULT_CONNECTIONS);
+  }
+
+  /**
+   * Runs the application's work, unless the client is closing or has too much of it.
+   * @template T
+   * @param {() => Promise<T>} work
+   */
+  async admit(work) {
+    const { connections, waitQueue } = this.cluster.settings;
+    if (this.closing.aborted) throw closedError();
+    if (this.#admitted >= connections + waitQueue) {
+      throw new UnavailableError(
+        'The request was not sent, because too many calls are waiting. ' +
+          'Use batch(), or increase waitQueue',
+      );
+    }
+    this.#admitted++;
+    try {
+      return await this.track(work);
+    } finally {
+      this.#admitted--;
+    }
+  }
+
+  /**
+   * Runs work that close() waits for.
+   * @template T
+   * @param {() => Promise<T>} work
+   */
+  async track(work) {
+    this.#running++;
+    try {
+      return await work();
+    } finally {
+      this.#running--;
+      if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
+    }
+  }
+
+  /**
+   * @param {Operation} operation
+   * @param {DispatchOptions} options
+   */
+  start(operation, options) {
+    const call = new Call(this.cluster, { operation, part: options.part }, options);
+    options.waiters?.setHead(call.deadline);
+    const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
+    // A batch's later items for this key may start early, and must not overtake its read.
+    const isBlocking = Boolean(call.write) || this.pendingItems.has(operation.key);
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking });
+    return call;
+  }
+
+  /**
+   * Runs an operation after all earlier writes of its key, and throws if it fails.
+   * @param {Operation} operation
+   * @param {DispatchOptions} options
+   */
+  async execute(operation, options) {
+    this.pendingItems.startEarlier(operation.key);
+    const result = await this.start(operation, options).result;
+    throwIfFailed(result, options);
+    return { entry: operation.toEntry(result), text: result.text };
+  }
+
+  /**
+   * @param {string} path
+   * @param {CallOptions} options
+   */
+  async getPage(path, options) {
+    const call = new Call(this.cluster, { path }, options);
+    if (!call.isDone) this.#outbox.add(call);
+    const result = await call.result;
+    throwIfFailed(result, options);
+    return /** @type {{ keys: import('./errors.js').Json[], next?: string }} */ (result.document);
+  }
+
+  async close() {
+    this.#admission.abort(closedError());
+    const { timeout } = this.cluster.settings;
+    const deadline = new Deadline(timeout);
+    deadline.setQueue(this.#outbox);
+    if (this.#running > 0) await deadline.wait(this.#drained.promise);
+    await this.cluster.close();
+  }
+}
+
+/**
+ * An abort throws the signal's reason, unless a write may have been applied.
+ * @param {Result} result
+ * @param {CallOptions} options
+ */
+function throwIfFailed({ error }, { signal }) {
+  if (error instanceof UnavailableError && error.code === 'aborted') signal?.throwIfAborted();
+  if (error) throw error;
+}

@@ -1,0 +1,159 @@
+import { ConnectionError, tooLargeError } from './errors.js';
+import { now, onAbort } from './time.js';
+
+/** @import { HttpRequest, HttpResponse, PendingRequest } from './transport.js' */
+
+/**
+ * One request and its response, possibly after a probe. An exchange records what it learns about
+ * the endpoint's health and the cluster's time. It must be closed.
+ */
+export class Exchange {
+  /** Whether the request may have reached a node. */
+  isSent = false;
+  isClosed = false;
+  activeAt = now();
+  #cluster;
+  #removeAbortListener = () => {};
+  /** @type {PendingRequest | undefined} */
+  #pending;
+  /** @type {HttpResponse | undefined} */
+  #response;
+
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {import('./endpoints.js').Endpoint} endpoint
+   * @param {AbortSignal} [signal] closes the exchange
+   */
+  constructor(cluster, endpoint, signal) {
+    this.#cluster = cluster;
+    this.endpoint = endpoint;
+    this.#removeAbortListener = onAbort(signal, () => this.close());
+  }
+
+  /** The response's status, or 0 before there is one. */
+  get status() {
+    return this.#response?.status ?? 0;
+  }
+
+  get contentType() {
+    return this.#response?.header('content-type')?.toLowerCase() ?? '';
+  }
+
+  close() {
+    this.isClosed = true;
+    this.#removeAbortListener();
+    this.#pending?.abort();
+    this.#pending = undefined;
+  }
+
+  /**
+   * Any response will do, because not every proxy forwards probes. A server error comes from a
+   * proxy whose node is gone.
+   */
+  async probe() {
+    await this.#request('/health/live', { method: 'GET', headers: {} });
+    await this.text();
+    if (this.status >= 500) this.endpoint.isSick = true;
+    this.#response = undefined;
+  }
+
+  /**
+   * Resolves once the response has begun.
+   * @param {string} path
+   * @param {HttpRequest} request
+   */
+  send(path, request) {
+    this.isSent = !this.isClosed;
+    return this.#request(path, request);
+  }
+
+  /** Returns the next chunk of the body, or undefined at its end. */
+  async read() {
+    try {
+      const chunk = await this.#response?.read();
+      this.#recordActivity();
+      if (chunk === undefined) this.#pending = undefined;
+      return chunk;
+    } catch (error) {
+      throw this.#recordFailure(error);
+    }
+  }
+
+  /** Returns the whole body. */
+  async text() {
+    const limit = this.#cluster.settings.maxAnswerBytes;
+    let text = '';
+    while (true) {
+      const chunk = await this.read();
+      if (chunk === undefined) return text;
+      text += chunk;
+      if (text.length > limit) throw tooLargeError('A response', limit);
+    }
+  }
+
+  /**
+   * @param {string} path
+   * @param {HttpRequest} request
+   */
+  async #request(path, request) {
+    if (this.isClosed) throw new ConnectionError('the request was aborted');
+    const sentAt = now();
+    this.activeAt = sentAt;
+    try {
+      this.#pending = this.#cluster.transport.send(this.endpoint.url + path, request);
+      this.#response = await this.#pending.response;
+    } catch (error) {
+      throw this.#recordFailure(error);
+    }
+    this.#recordActivity();
+    this.#recordHeaders(this.#response, sentAt);
+    if (this.status === 401) this.#cluster.token.invalidate(request.headers.Authorization);
+  }
+
+  /**
+   * @param {HttpResponse} response
+   * @param {number} sentAt
+   */
+  #recordHeaders(response, sentAt) {
+    const { writeIds } = this.#cluster;
+    this.endpoint.isSick = response.header('x-kvorum-sick') !== undefined;
+    const time = response.header('x-kvorum-time') ?? '';
+    if (/^\d{1,14}$/.test(time)) {
+      writeIds.hear(Number(time), sentAt);
+    } else if (
+      response.status === 200 &&
+      response.header('x-request-id') &&
+      !this.endpoint.isSick
+    ) {
+      // A healthy node that reports no time accepts no ids.
+      writeIds.knowsTime = false;
+    }
+  }
+
+  #recordActivity() {
+    this.activeAt = now();
+    if (!this.isClosed) this.endpoint.recordResponse();
+  }
+
+  /** @param {any} error */
+  #recordFailure(error) {
+    if (this.isClosed) return new ConnectionError('the request was aborted');
+    const cause = error?.cause ?? error;
+    // A browser never tells why a request failed, so there every request counts as sent.
+    if (isConnectFailure(cause)) this.isSent = false;
+    this.endpoint.isUnresponsive = true;
+    const detail = cause?.message?.trim() || cause?.code;
+    return new ConnectionError(`${this.isSent ? 'no response' : 'no connection'} (${detail})`);
+  }
+}
+
+/**
+ * @param {any} error
+ * @returns {boolean}
+ */
+function isConnectFailure(error) {
+  if (error?.name === 'AggregateError') return error.errors.every(isConnectFailure);
+  return (
+    ['connect', 'getaddrinfo'].includes(error?.syscall) || error?.code === 'UND_ERR_CONNECT_TIMEOUT'
+  );
+}

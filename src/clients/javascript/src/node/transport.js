@@ -1,0 +1,117 @@
+// HTTP through node:http, which takes a fraction of the processor time that fetch does.
+
+import http from 'node:http';
+import https from 'node:https';
+import { urlToHttpOptions } from 'node:url';
+import { isNode } from '../transport.js';
+
+/** @import { HttpRequest, PendingRequest } from '../transport.js' */
+
+// Nodes and proxies close idle connections, and no write should be sent at just that moment. A TLS
+// connection is kept for longer, because it is expensive to replace.
+const IDLE_TIMEOUT = 4000;
+const TLS_IDLE_TIMEOUT = 20_000;
+const MAX_BUFFERED_CHUNKS = 16;
+
+export class NodeTransport {
+  mayResend = !isNode();
+  #httpAgent = new http.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
+  #httpsAgent;
+  /** Most requests go to the URL of the one before, which is then not parsed again. */
+  #lastUrl = '';
+  /** @type {http.RequestOptions} */
+  #lastTarget = {};
+
+  /** @param {import('node:tls').SecureContext} [secureContext] */
+  constructor(secureContext) {
+    this.#httpsAgent = new https.Agent({
+      keepAlive: true,
+      timeout: TLS_IDLE_TIMEOUT,
+      secureContext,
+    });
+  }
+
+  /**
+   * @param {string} url
+   * @param {HttpRequest} request
+   * @returns {PendingRequest}
+   */
+  send(url, { method, headers, body }) {
+    const { protocol, hostname, port, path } = this.#parse(url);
+    const client = protocol === 'https:' ? https : http;
+    const agent = protocol === 'https:' ? this.#httpsAgent : this.#httpAgent;
+    const request = client.request({ hostname, port, path, method, headers, agent });
+    const response = new Promise((resolve, reject) => {
+      request.on('response', (message) => resolve(new NodeResponse(message)));
+      request.on('error', reject);
+    });
+    request.end(body);
+    return { response, abort: () => request.destroy() };
+  }
+
+  /** Resolves once all sockets have closed. */
+  async close() {
+    const agents = [this.#httpAgent, this.#httpsAgent];
+    const pools = agents.flatMap((agent) => [
+      ...Object.values(agent.sockets),
+      ...Object.values(agent.freeSockets),
+    ]);
+    const sockets = pools.flatMap((pool) => pool ?? []);
+    const closed = sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve)));
+    for (const agent of agents) agent.destroy();
+    await Promise.all(closed);
+  }
+
+  /** @param {string} url */
+  #parse(url) {
+    if (url !== this.#lastUrl) {
+      this.#lastTarget = urlToHttpOptions(new URL(url));
+      this.#lastUrl = url;
+    }
+    return this.#lastTarget;
+  }
+}
+
+/** Reads a body through events, which costs less than the stream's async iterator. */
+class NodeResponse {
+  #message;
+  /** @type {string[]} */
+  #chunks = [];
+  /** @type {Error | undefined} */
+  #error;
+  /** @type {(value?: unknown) => void} */
+  #wakeReader = () => {};
+
+  /** @param {http.IncomingMessage} message */
+  constructor(message) {
+    this.#message = message;
+    this.status = message.statusCode ?? 0;
+    message.setEncoding('utf8');
+    message.on('data', (chunk) => {
+      this.#chunks.push(chunk);
+      if (this.#chunks.length >= MAX_BUFFERED_CHUNKS) message.pause();
+      this.#wakeReader();
+    });
+    message.on('end', () => this.#wakeReader());
+    message.on('close', () => {
+      if (!message.readableEnded) this.#error = new Error('the connection closed');
+      this.#wakeReader();
+    });
+  }
+
+  /** @param {string} name */
+  header(name) {
+    return this.#message.headers[name]?.toString();
+  }
+
+  async read() {
+    while (this.#chunks.length === 0 && !this.#message.readableEnded) {
+      if (this.#error) throw this.#error;
+      this.#message.resume();
+      await new Promise((resolve) => {
+        this.#wakeReader = resolve;
+      });
+    }
+    return this.#chunks.shift();
+  }
+}

@@ -1,0 +1,154 @@
+// Decides when calls are sent, and which of them share a request.
+//
+// 1. Calls that are made in the same tick are sent together, without a timer.
+// 2. While several requests are in flight, further calls linger briefly to fill a batch.
+// 3. A batch writes each key once, because a node would wait for its disk between such items.
+// 4. Reads and writes travel apart, so that a large response cannot leave writes unconfirmed.
+// 5. The number of calls in flight grows while nodes serve them promptly, as in TCP's slow start.
+//    Further calls would only wait at a node, where their windows run out.
+
+import { Batch } from './batch.js';
+import { now, startTimer } from './time.js';
+
+/** @import { Call } from './call.js' */
+
+const MAX_BATCH_CALLS = 128;
+const MAX_BATCH_BYTES = 64 * 1024;
+const MIN_CALLS_IN_FLIGHT = 64;
+const MAX_CALLS_IN_FLIGHT = 512;
+const TARGET_LATENCY = 400;
+/** How many calls may be passed over to fill one batch. */
+const MAX_SKIPPED_CALLS = 256;
+const EAGER_REQUESTS = 2;
+const LINGER = 2;
+
+export class Outbox {
+  servedAt = -Infinity;
+  #cluster;
+  #connections;
+  /** @type {Set<Call>} */
+  #queue = new Set();
+  /** @type {Map<Batch, { isExplicit: boolean }>} */
+  #inFlight = new Map();
+  #callLimit = MIN_CALLS_IN_FLIGHT;
+  #isFlushScheduled = false;
+  /** @type {(() => void) | undefined} */
+  #cancelLinger;
+
+  /**
+   * @param {import('./cluster.js').Cluster} cluster
+   * @param {number} connections
+   */
+  constructor(cluster, connections) {
+    this.#cluster = cluster;
+    this.#connections = connections;
+  }
+
+  /** @param {Call} call */
+  add(call) {
+    call.moveTo(this);
+    this.#queue.add(call);
+    this.#scheduleFlush();
+  }
+
+  /** @param {Call} call */
+  remove(call) {
+    this.#queue.delete(call);
+    if (this.#queue.size === 0) this.#stopLingering();
+  }
+
+  #scheduleFlush() {
+    if (this.#isFlushScheduled || this.#queue.size === 0) return;
+    this.#isFlushScheduled = true;
+    // Jest's fake timers replace queueMicrotask(), but not promises.
+    void Promise.resolve().then(() => {
+      this.#isFlushScheduled = false;
+      if (this.#inFlight.size < EAGER_REQUESTS) this.#flush();
+      else this.#linger();
+    });
+  }
+
+  #flush() {
+    this.#stopLingering();
+    while (this.#queue.size > 0 && this.#hasCapacity()) this.#send(this.#takeBatch());
+    this.#linger();
+  }
+
+  #linger() {
+    if (this.#queue.size > 0) this.#cancelLinger ??= startTimer(LINGER, () => this.#flush());
+  }
+
+  #stopLingering() {
+    this.#cancelLinger?.();
+    this.#cancelLinger = undefined;
+  }
+
+  #hasCapacity() {
+    let calls = 0;
+    for (const [batch, { isExplicit }] of this.#inFlight) {
+      // A bulk load must not use up the limit for the application's other calls.
+      calls += isExplicit ? 1 : batch.size;
+    }
+    const limit = Math.max(this.#callLimit, this.#connections);
+    return this.#inFlight.size < this.#connections && calls < limit;
+  }
+
+  #takeBatch() {
+    const [first] = this.#queue;
+    const maxCalls = Math.min(MAX_BATCH_CALLS, this.#callLimit);
+    const calls = [];
+    const writtenKeys = new Set();
+    let bytes = 0;
+    let skipped = 0;
+    for (const call of this.#queue) {
+      // A part of an explicit batch already has a suitable size.
+      const fits = first.part || (calls.length < maxCalls && bytes + call.bytes <= MAX_BATCH_BYTES);
+      const key = call.operation?.key;
+      if (call === first || (fits && this.#mayShare(first, call) && !writtenKeys.has(key))) {
+        this.#queue.delete(call);
+        calls.push(call);
+        bytes += call.bytes;
+        if (call.write) writtenKeys.add(key);
+      } else {
+        skipped++;
+        if (skipped === MAX_SKIPPED_CALLS) break;
+      }
+    }
+    return calls;
+  }
+
+  /**
+   * @param {Call} first
+   * @param {Call} other
+   */
+  #mayShare(first, other) {
+    if (first.part || other.part) return first.part === other.part;
+    // With one connection, applications rely on their calls running one after another.
+    if (this.#connections === 1 || first.path || other.path) return false;
+    return Boolean(first.write) === Boolean(other.write);
+  }
+
+  /** @param {Call[]} calls */
+  #send(calls) {
+    const sentAt = now();
+    const batch = new Batch(this.#cluster, calls, {
+      onServed: () => this.#recordServed(sentAt),
+      releaseConnection: () => {
+        this.#inFlight.delete(batch);
+        this.#scheduleFlush();
+      },
+    });
+    this.#inFlight.set(batch, { isExplicit: Boolean(calls[0].part) });
+    void batch.run();
+  }
+
+  /** @param {number} sentAt */
+  #recordServed(sentAt) {
+    this.servedAt = now();
+    if (this.servedAt - sentAt < TARGET_LATENCY) {
+      this.#callLimit = Math.min(MAX_CALLS_IN_FLIGHT, this.#callLimit + 1);
+    } else {
+      this.#callLimit = Math.max(MIN_CALLS_IN_FLIGHT, this.#callLimit - 1);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+// The client in Node's module systems, streams and event loop, and in Jest.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { Readable } from 'node:stream';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { connect, event, mock, problem, until } from './support.js';
+
+const run = promisify(execFile);
+const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
+
+/** @param {string} program */
+async function runModule(program) {
+  const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', program], {
+    cwd: PACKAGE,
+  });
+  return stdout.trim();
+}
+
+test('Jest loads the installed package without configuration', async (t) => {
+  const node = await mock(t);
+  const cwd = await mkdtemp(`${tmpdir()}/kvorum-`);
+  t.after(() => rm(cwd, { recursive: true }));
+  await run('npm', [
+    'install',
+    '--no-audit',
+    '--install-links',
+    '--prefix',
+    cwd,
+    PACKAGE,
+    'jest@30.2.0',
+  ]);
+  await writeFile(
+    `${cwd}/shop.test.js`,
+    `const { Kvorum } = require('kvorum');
+    test('put', async () => {
+      jest.useFakeTimers();
+      const kv = new Kvorum('${node.url}');
+      expect((await kv.put('k', Buffer.of(1))).value).toStrictEqual(Uint8Array.of(1));
+      await kv.close();
+    }, 60_000);`,
+  );
+  await run('node_modules/.bin/jest', ['--cacheDirectory', `${cwd}/cache`], { cwd });
+  assert.equal(node.items[0].valueBase64, 'AQ==');
+});
+
+test('require and import share their classes wherever Node can require a module', async () => {
+  const output = await runModule(`
+    import { createRequire } from 'node:module';
+    import { KvorumError } from 'kvorum';
+    console.log(createRequire(process.cwd() + '/')('kvorum').KvorumError === KvorumError);`);
+  assert.equal(output, String(Boolean(process.features.require_module)));
+});
+
+test('in Node, calls reuse one connection and need no fetch', async (t) => {
+  const node = await mock(t);
+  const onConnection = t.mock.fn();
+  node.server.on('connection', onConnection);
+  await runModule(`
+    import { Kvorum } from 'kvorum';
+    delete globalThis.fetch;
+    performance.now = () => 0;
+    const kv = new Kvorum('${node.url}', { timeout: 30_000 });
+    for (let round = 0; round < 3; round++) await Promise.all([kv.put('a', 1), kv.put('b', 1)]);`);
+  assert.equal(onConnection.mock.callCount(), 1);
+});
+
+test('close() leaves no socket or timer', async (t) => {
+  const node = await mock(t, ([{ op, key }]) => {
+    if (key === 'hanging') return 'hang';
+    return op === 'get' ? problem(404, 'not_found') : 'ok';
+  });
+  node.stream = [event('synced', {}, '1')];
+  const output = await runModule(`
+    import { createHook } from 'node:async_hooks';
+    import { setImmediate } from 'node:timers/promises';
+    import { Kvorum } from 'kvorum';
+    const open = new Map();
+    createHook({
+      init: (id, type) => ['Timeout', 'TCPWRAP'].includes(type) && open.set(id, type),
+      destroy: (id) => open.delete(id),
+    }).enable();
+    const kv = new Kvorum('${node.url}', { timeout: 30_000, token: () => 'word' });
+    await Promise.all([kv.mirror(), kv.watch(), kv.lock('held')]);
+    kv.lock('held', { maxWait: Infinity }).catch(() => {});
+    await kv.withLock('released', () => {});
+    await kv.put('hanging', 1, { signal: AbortSignal.timeout(50) }).catch(() => {});
+    await kv.close();
+    // The hook hears of a destroyed resource only in a later turn of the event loop.
+    for (let turn = 0; turn < 3; turn++) await setImmediate();
+    console.log([...open.values()]);`);
+  assert.equal(output, '[]');
+});
+
+for (const isAwaited of [true, false]) {
+  test(`destroying a stream closes its idle ${isAwaited ? 'open' : 'pending'} watch`, async (t) => {
+    const node = await mock(t);
+    node.stream = [event('put', { key: 'k', value: 1 })];
+    let isClosed = false;
+    node.server.once('request', (_, response) => response.on('close', () => (isClosed = true)));
+    const watch = connect(t, [node]).watch();
+    const stream = Readable.from(isAwaited ? await watch : watch);
+    await once(stream, 'data');
+    stream.destroy();
+    await until(() => isClosed && stream.closed);
+    assert.equal(node.watches.length, 1);
+  });
+}
+
+test('a mirror iterates like a Map, and can be disposed of', async (t) => {
+  const node = await mock(t);
+  node.stream = [event('put', { key: 'k', value: 1 }), event('synced', {}, '1')];
+  const mirror = await connect(t, [node]).mirror();
+  await mirror[Symbol.asyncDispose]();
+  assert.deepEqual([...mirror.keys(), ...mirror.values(), ...mirror.entries()], ['k', 1, ['k', 1]]);
+  assert(mirror.status().hasEnded);
+});

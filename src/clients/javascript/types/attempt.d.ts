@@ -1,0 +1,42 @@
+/**
+ * One attempt of a batch at one endpoint. It reports a result for each call, unless it is closed.
+ */
+export class Attempt {
+    /**
+     * @param {import('./cluster.js').Cluster} cluster
+     * @param {AttemptOptions} options
+     */
+    constructor(cluster: import("./cluster.js").Cluster, options: AttemptOptions);
+    /** @type {Map<Call, KvorumError>} */
+    errors: Map<Call, KvorumError>;
+    /** Whether a node has rejected the request's token. */
+    isUnauthenticated: boolean;
+    /** Whether a node or proxy has rejected the request's size. */
+    isTooLarge: boolean;
+    slowUploadTime: number;
+    endpoint: Endpoint;
+    authorization: string;
+    isPage: boolean;
+    get isSent(): boolean;
+    idleTime(): number;
+    close(): void;
+    run(): Promise<void>;
+    #private;
+}
+export type AttemptOptions = {
+    endpoint: Endpoint;
+    /**
+     * the endpoints that could be tried instead
+     */
+    alternatives: Endpoint[];
+    /**
+     * the batch's pending calls
+     */
+    calls: Set<Call>;
+    headers: Record<string, string>;
+    onResult: (call: Call, result: Result) => void;
+};
+import type { Call } from './call.js';
+import type { KvorumError } from './errors.js';
+import type { Endpoint } from './endpoints.js';
+import type { Result } from './call.js';

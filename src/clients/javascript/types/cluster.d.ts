@@ -1,0 +1,45 @@
+/**
+ * What the calls, watches and locks of one client know about the cluster, and how they reach it.
+ */
+export class Cluster {
+    /**
+     * @param {string[]} urls
+     * @param {ReturnType<typeof import('./settings.js').resolveSettings>} settings
+     * @param {import('./transport.js').Transport} transport
+     */
+    constructor(urls: string[], settings: ReturnType<typeof import("./settings.js").resolveSettings>, transport: import("./transport.js").Transport);
+    /** Aborts when the client has closed. */
+    signal: AbortSignal;
+    writeIds: WriteIds;
+    retryBudget: RetryBudget;
+    /** @type {HealthChecks} */
+    healthChecks: HealthChecks;
+    /** How long the last large request waited for its response to begin. */
+    lastUploadTime: number;
+    endpoints: Endpoint[];
+    settings: {
+        timeout: number | undefined;
+        token: string | (() => string | Promise<string>) | undefined;
+        fetch: import("./transport.js").Fetch | undefined;
+        connections: number;
+        waitQueue: number;
+        retryWrites: boolean;
+        maxAnswerBytes: number;
+    };
+    token: Token;
+    transport: import("./transport.js").Transport;
+    nextRequestId(): string;
+    /**
+     * Starts a timer that neither keeps the process alive nor outlives the client.
+     * @param {number} delay
+     * @param {() => void} callback
+     */
+    schedule(delay: number, callback: () => void): void;
+    close(): Promise<void>;
+    #private;
+}
+import { WriteIds } from './writes.js';
+import { RetryBudget } from './retries.js';
+import { HealthChecks } from './health.js';
+import { Endpoint } from './endpoints.js';
+import { Token } from './token.js';

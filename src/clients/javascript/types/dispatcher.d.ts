@@ -1,0 +1,73 @@
+/** @import { CallOptions, Result } from './call.js' */
+/** @import { Operation } from './operations.js' */
+/**
+ * @typedef {object} QueueOptions
+ * @property {boolean} [urgent] whether the call bypasses the application's calls
+ * @property {object} [part] the part of an explicit batch that the call belongs to
+ * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
+ */
+/** @typedef {CallOptions & QueueOptions} DispatchOptions */
+/** Admits a client's work, starts its calls, and waits for them when the client closes. */
+export class Dispatcher {
+    /** @param {import('./cluster.js').Cluster} cluster */
+    constructor(cluster: import("./cluster.js").Cluster);
+    /** Aborts when the client begins to close. */
+    closing: AbortSignal;
+    pendingItems: PendingItems;
+    cluster: import("./cluster.js").Cluster;
+    /**
+     * Runs the application's work, unless the client is closing or has too much of it.
+     * @template T
+     * @param {() => Promise<T>} work
+     */
+    admit<T>(work: () => Promise<T>): Promise<T>;
+    /**
+     * Runs work that close() waits for.
+     * @template T
+     * @param {() => Promise<T>} work
+     */
+    track<T>(work: () => Promise<T>): Promise<T>;
+    /**
+     * @param {Operation} operation
+     * @param {DispatchOptions} options
+     */
+    start(operation: Operation, options: DispatchOptions): Call;
+    /**
+     * Runs an operation after all earlier writes of its key, and throws if it fails.
+     * @param {Operation} operation
+     * @param {DispatchOptions} options
+     */
+    execute(operation: Operation, options: DispatchOptions): Promise<{
+        entry: import("./entry.js").Entry<any> | undefined;
+        text: string | undefined;
+    }>;
+    /**
+     * @param {string} path
+     * @param {CallOptions} options
+     */
+    getPage(path: string, options: CallOptions): Promise<{
+        keys: import("./errors.js").Json[];
+        next?: string;
+    }>;
+    close(): Promise<void>;
+    #private;
+}
+export type QueueOptions = {
+    /**
+     * whether the call bypasses the application's calls
+     */
+    urgent?: boolean | undefined;
+    /**
+     * the part of an explicit batch that the call belongs to
+     */
+    part?: object | undefined;
+    /**
+     * a queue that waits for the call
+     */
+    waiters?: import("./deadline.js").ChainedProgress | undefined;
+};
+export type DispatchOptions = CallOptions & QueueOptions;
+import { PendingItems } from './parts.js';
+import type { Operation } from './operations.js';
+import { Call } from './call.js';
+import type { CallOptions } from './call.js';

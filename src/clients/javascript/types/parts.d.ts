@@ -1,0 +1,45 @@
+/**
+ * @param {Dispatcher} dispatcher
+ * @param {Operation[]} operations
+ * @param {CallOptions} options
+ */
+export function runBatch(dispatcher: Dispatcher, operations: Operation[], options: CallOptions): Promise<Outcome[]>;
+/**
+ * The items of explicit batches that have not started. A later call to one of their keys starts
+ * them early, so that it neither overtakes them nor waits for a whole bulk load.
+ */
+export class PendingItems {
+    /** @param {string} key */
+    has(key: string): boolean;
+    /** @param {Item} item */
+    add(item: Item): void;
+    /** @param {Item} item */
+    delete(item: Item): void;
+    /**
+     * @param {string} key
+     * @param {Item} [before] the first item to leave waiting
+     */
+    startEarlier(key: string, before?: Item): void;
+    #private;
+}
+import type { Dispatcher } from './dispatcher.js';
+import type { Operation } from './operations.js';
+import type { CallOptions } from './call.js';
+import { Outcome } from './operations.js';
+/** An operation of an explicit batch. It becomes a call when it starts. */
+declare class Item {
+    /**
+     * @param {Dispatcher} dispatcher
+     * @param {Operation} operation
+     * @param {CallOptions} options
+     */
+    constructor(dispatcher: Dispatcher, operation: Operation, options: CallOptions);
+    /** @type {Call | undefined} */
+    call: Call | undefined;
+    operation: Operation;
+    /** @param {Item[]} [part] the items to share a request with */
+    start(part?: Item[]): Call;
+    #private;
+}
+import type { Call } from './call.js';
+export {};
