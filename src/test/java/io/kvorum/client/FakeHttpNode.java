@@ -3,6 +3,7 @@ package io.kvorum.client;
 import static io.kvorum.testing.Futures.await;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.request.Attempt;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -27,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
@@ -42,6 +44,7 @@ public final class FakeHttpNode {
 
     private volatile BiConsumer<HttpServerRequest, Buffer> override;
     private volatile boolean takesBatches = true;
+    private volatile LongSupplier clusterMillis;
 
     private FakeHttpNode(Vertx vertx, FakeStore store) {
         this.store = store;
@@ -157,7 +160,15 @@ public final class FakeHttpNode {
         }
     }
 
+    /** Reports the cluster's time in each response from now on, so that clients give their writes ids and may repeat them. */
+    public void reportTime(LongSupplier millis) {
+        clusterMillis = millis;
+    }
+
     private void handle(HttpServerRequest request) {
+        if (clusterMillis != null) {
+            request.response().putHeader(Attempt.TIME_HEADER, Long.toString(clusterMillis.getAsLong()));
+        }
         if (request.uri().equals("/health/live")) {
             healthAsked.incrementAndGet();
         } else {

@@ -38,7 +38,7 @@ final class CallAttempt implements Outbox.Call {
     final long heldMillis;
 
     /** When the request was sent or, until then, when the attempt began. */
-    long sinceNanos = HttpTransport.nanoTime();
+    long sinceNanos;
 
     /** How long the request may take to reach the node. */
     long uploadMillis;
@@ -67,6 +67,7 @@ final class CallAttempt implements Outbox.Call {
     CallAttempt(RetryingCall<?> call, Endpoint endpoint, long heldMillis) {
         this.call = call;
         this.transport = call.transport;
+        this.sinceNanos = transport.nowNanos();
         this.pending = call.pending;
         this.endpoint = endpoint;
         this.stats = transport.endpoints().stats(endpoint);
@@ -136,7 +137,7 @@ final class CallAttempt implements Outbox.Call {
      */
     RequestOptions markSent(long bytes, Runnable abandonRequest) {
         abandon = abandonRequest;
-        sinceNanos = HttpTransport.nanoTime();
+        sinceNanos = transport.nowNanos();
         call.lastSent = this;
         countAsRival(1);
         long allowance = transport.uploads().allowanceMillis(bytes);
@@ -184,7 +185,7 @@ final class CallAttempt implements Outbox.Call {
     }
 
     long ageMillis() {
-        return NANOSECONDS.toMillis(HttpTransport.nanoTime() - sinceNanos);
+        return NANOSECONDS.toMillis(transport.nowNanos() - sinceNanos);
     }
 
     /** A full queue is the client's own limit, so it does not count against the endpoint. */

@@ -83,7 +83,7 @@ final class CallRouting {
 
     /** Whether to wait for the retry budget to refill. If all nodes are full or overloaded, the application should be told at once. */
     boolean isWorthWaitingFor(Endpoint target, RetryReason reason, CallAttempt lastSent) {
-        boolean isGeneral = endpoints.stats(target).hasRefusedLately(HttpTransport.nanoTime());
+        boolean isGeneral = endpoints.stats(target).hasRefusedLately(transport.nowNanos());
         boolean mayPass = reason.mayPass() && reason != RetryReason.OVERLOADED;
         return !isGeneral || payload.isInDoubt() || (mayPass && deservesRound(lastSent));
     }
@@ -124,7 +124,7 @@ final class CallRouting {
         long age = attempt.ageMillis() - attempt.uploadMillis;
         if (attempt.download == null) {
             // The response may be queued behind a large download.
-            age = Math.min(age, NANOSECONDS.toMillis(HttpTransport.nanoTime() - transport.lineFullNanos()));
+            age = Math.min(age, NANOSECONDS.toMillis(transport.nowNanos() - transport.lineFullNanos()));
         }
         // With one connection, a hedge would overtake earlier calls.
         if (transport.options().connections() == 1) {
@@ -152,12 +152,12 @@ final class CallRouting {
         boolean isFailover = endpoints.isBetter(target, source.endpoint);
         if (retryReason == RetryReason.UNSENT
                 || payload.policy() == Policy.ONCE
-                || (isFailover && endpoints.stats(target).hasCopedSince(source.sinceNanos, HttpTransport.nanoTime()))) {
+                || (isFailover && endpoints.stats(target).hasCopedSince(source.sinceNanos, transport.nowNanos()))) {
             return true;
         }
         paidForOutage = !retryReason.isLoad();
         // Without a trial, a call could wait until its deadline for a budget that no other call refills.
-        boolean mayHaveRecovered = !source.open && !endpoints.stats(target).hasRefusedLately(HttpTransport.nanoTime());
+        boolean mayHaveRecovered = !source.open && !endpoints.stats(target).hasRefusedLately(transport.nowNanos());
         boolean allowsTrial = paidForOutage || mayHaveRecovered || (isFailover && retryReason == RetryReason.SLOW);
         return allowsTrial
                 ? transport.budget().tryRetryAfterOutage()

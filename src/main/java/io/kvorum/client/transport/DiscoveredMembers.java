@@ -84,7 +84,7 @@ final class DiscoveredMembers {
 
     private Future<Void> check(Endpoint member, HttpClientRequest request, long millis) {
         String expected = clusterId.get();
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = transport.nowNanos();
         request.headers().clear();
         return request.exceptionHandler(toldElsewhere -> {})
                 .setMethod(HttpMethod.GET)

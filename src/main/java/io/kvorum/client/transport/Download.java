@@ -31,10 +31,10 @@ final class Download {
         this.lastNanos = nowNanos;
     }
 
-    static Download of(HttpClientResponse response) {
+    static Download of(HttpClientResponse response, long nowNanos) {
         // The HTTP decoder has already rejected a length that is not a number.
         String declared = response.getHeader(HttpHeaders.CONTENT_LENGTH);
-        return new Download(declared == null ? 0 : Long.parseLong(declared.strip()), HttpTransport.nanoTime());
+        return new Download(declared == null ? 0 : Long.parseLong(declared.strip()), nowNanos);
     }
 
     void arrived(int more, long nowNanos) {

@@ -3,6 +3,7 @@ package io.kvorum.client.transport;
 import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.failover.HealthChecks.Report;
 import io.kvorum.cluster.Sickness;
+import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.VertxContexts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,7 +42,7 @@ final class HealthProbe {
 
     /** Like {@link #send}, but concurrent callers share one probe. Each caller gets the result on its own context. */
     Future<Report> shared(Function<RequestOptions, Future<HttpClientRequest>> connect, Endpoint endpoint, long millis) {
-        Pending fresh = new Pending(HttpTransport.nanoTime(), Promise.promise());
+        Pending fresh = new Pending(transport.nowNanos(), Promise.promise());
         Pending used = pending.merge(
                 endpoint,
                 fresh,
@@ -68,11 +69,11 @@ final class HealthProbe {
 
     private Future<Report> sendOn(HttpClientRequest request, Endpoint endpoint, long millis) {
         Promise<Report> report = Promise.promise();
-        long timer = transport.vertx().setTimer(millis, late -> {
+        Scheduler.Cancellable timer = transport.timers().after(millis, () -> {
             report.tryFail(new IOException("the health check (GET " + PATH + ") timed out after " + millis + " ms"));
             request.reset();
         });
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = transport.nowNanos();
         request.exceptionHandler(toldElsewhere -> {})
                 .send()
                 .compose(response -> transport.identified(endpoint, response).onFailure(report::tryFail))
@@ -81,12 +82,12 @@ final class HealthProbe {
                     if (response.statusCode() == 200) {
                         transport
                                 .endpoints()
-                                .probed(endpoint, TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - sentNanos));
+                                .probed(endpoint, TimeUnit.NANOSECONDS.toMillis(transport.nowNanos() - sentNanos));
                     }
                     return response.end().map(new Report(response.statusCode(), response.getHeader(Sickness.HEADER)));
                 })
                 .onComplete(ended -> {
-                    transport.vertx().cancelTimer(timer);
+                    timer.cancel();
                     // An endpoint that closes the connection is at least not frozen.
                     report.tryComplete(ended.succeeded() ? ended.result() : new Report(0, null));
                 });

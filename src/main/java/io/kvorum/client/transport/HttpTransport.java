@@ -103,6 +103,7 @@ public final class HttpTransport {
     private static final Pattern TIME = Pattern.compile("[0-9]{1,14}");
 
     private final Vertx vertx;
+    private final Clock clock;
     private final KvClientOptions options;
     private final int maxRounds;
     private final FreshNames names;
@@ -116,14 +117,14 @@ public final class HttpTransport {
     private final Endpoints endpoints;
     private final HealthProbe probe = new HealthProbe(this);
     private final HealthChecks healthChecks;
-    private final RetryBudget budget = new RetryBudget(HttpTransport::nanoTime);
+    private final RetryBudget budget;
 
     /** Null if writes get no ids. */
     private final WriteIds writeIds;
 
     private volatile boolean closed;
     private final Authorization authorization;
-    private final RefusalDelay refusalDelay = new RefusalDelay(HttpTransport::nanoTime);
+    private final RefusalDelay refusalDelay;
 
     /**
      * The number of unbatched requests in each endpoint's pool, whether they have a connection or are waiting for one.
@@ -144,13 +145,13 @@ public final class HttpTransport {
     private final Outboxes outboxes;
 
     private final ReadRuns readRuns = new ReadRuns(ThreadLocalRandom.current().nextInt());
-    private final Uploads uploads = new Uploads(HttpTransport::nanoTime);
+    private final Uploads uploads;
     /** When data last arrived for a response that {@linkplain Download#fillsLine saturates the network link}. */
-    private volatile long lineFullNanos = nanoTime();
+    private volatile long lineFullNanos;
 
     private final ReadSizes readSizes = new ReadSizes();
     /** The timers of calls that run on their caller's context. */
-    private final Scheduler timers = new ContextTimers();
+    private final Scheduler timers;
 
     /** The connections on which a node has accepted the client's certificate. */
     private final Set<HttpConnection> admitted =
@@ -162,28 +163,50 @@ public final class HttpTransport {
 
     /** Creates a transport whose calls try each endpoint at most {@code maxRounds} times. */
     public HttpTransport(Vertx vertx, KvClientOptions options, int maxRounds) {
+        this(vertx, options, maxRounds, CLOCK, new ContextTimers(vertx), own -> new VertxScheduler(vertx, own, CLOCK));
+    }
+
+    /**
+     * Creates a transport whose calls and health checks run on the given time.
+     *
+     * @param timers runs each task on the context that scheduled it
+     * @param timersOf yields a scheduler that runs its tasks on the given context
+     */
+    public HttpTransport(
+            Vertx vertx,
+            KvClientOptions options,
+            int maxRounds,
+            Clock clock,
+            Scheduler timers,
+            Function<Context, Scheduler> timersOf) {
+        this.clock = clock;
+        this.timers = timers;
+        this.budget = new RetryBudget(clock::nanoTime);
+        this.refusalDelay = new RefusalDelay(clock::nanoTime);
+        this.uploads = new Uploads(clock::nanoTime);
+        this.lineFullNanos = clock.nanoTime();
         this.maxRounds = maxRounds;
         this.vertx = vertx;
         this.options = options;
-        this.endpoints = new Endpoints(options, HttpTransport::nanoTime);
-        this.authorization = new Authorization(options.credentials(), HttpTransport::nanoTime);
+        this.endpoints = new Endpoints(options, clock::nanoTime);
+        this.authorization = new Authorization(options.credentials(), clock::nanoTime);
         HttpClientOptions settings = ClientTls.options(options.credentials())
                 .setConnectTimeout((int) Math.min(options.connectTimeout().toMillis(), Integer.MAX_VALUE))
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
         this.names = new FreshNames(vertx);
-        this.addresses = AddressCache.forClient(vertx, names, HttpTransport::nanoTime, timers);
+        this.addresses = AddressCache.forClient(vertx, names, clock::nanoTime, timers);
         this.http = client(new HttpClientOptions(settings).setMaxChunkSize(CHUNK_BYTES), options.connections());
-        this.connector = new Connector(http, addresses, HttpTransport::nanoTime);
+        this.connector = new Connector(http, addresses, clock::nanoTime);
         this.longHttp = client(settings, MAX_LONG_REQUESTS);
-        this.longConnector = new Connector(longHttp, addresses, HttpTransport::nanoTime);
+        this.longConnector = new Connector(longHttp, addresses, clock::nanoTime);
         this.oldAddresses = new OldAddressCheck(vertx, addresses, this::hearAt);
-        MemberDiscovery discovery = new MemberDiscovery(
-                endpoints.configured(), options.discover(), new DiscoveryHost(), HttpTransport::nanoTime);
+        MemberDiscovery discovery =
+                new MemberDiscovery(endpoints.configured(), options.discover(), new DiscoveryHost(), clock::nanoTime);
         this.members = new DiscoveredMembers(this, discovery::clusterId);
         this.choice = new EndpointChoice(options, endpoints, discovery, readRuns);
         Context own = VertxContexts.create(vertx);
-        Scheduler ownTimers = new VertxScheduler(vertx, own, CLOCK);
+        Scheduler ownTimers = timersOf.apply(own);
         this.batchContext = options.batching() ? own : null;
         this.outboxes = batchContext == null ? null : new Outboxes(this, ownTimers);
         // Health checks use the pool for long requests, so that they never take a connection that a call is waiting
@@ -191,14 +214,14 @@ public final class HttpTransport {
         this.healthChecks = new HealthChecks(
                 endpoints,
                 ownTimers,
-                HttpTransport::nanoTime,
+                clock::nanoTime,
                 endpoint -> probe.send(
                         longConnector::request,
                         endpoint,
                         options.connectTimeout().toMillis()));
         // With one connection, calls take effect in order, and a retried write would break that order.
         this.writeIds = options.retryWrites() && options.connections() > 1
-                ? new WriteIds(HttpTransport::nanoTime, () -> new SecureRandom().nextLong())
+                ? new WriteIds(clock::nanoTime, () -> new SecureRandom().nextLong())
                 : null;
     }
 
@@ -320,7 +343,7 @@ public final class HttpTransport {
 
     /** Records the arrival of a chunk of a response body. */
     void arrived(Endpoint endpoint, Download download, int bytes) {
-        long now = nanoTime();
+        long now = nowNanos();
         download.arrived(bytes, now);
         if (download.fillsLine()) {
             lineFullNanos = now;
@@ -346,7 +369,7 @@ public final class HttpTransport {
 
     /** Whether a write should first probe the endpoint to learn the cluster's time, which write ids are based on. */
     boolean lacksTime(Endpoint endpoint) {
-        return !writeIds.knowsTime() && !endpoints.stats(endpoint).wasHeardSince(nanoTime() - TIME_RECHECK_NANOS);
+        return !writeIds.knowsTime() && !endpoints.stats(endpoint).wasHeardSince(nowNanos() - TIME_RECHECK_NANOS);
     }
 
     /**
@@ -573,7 +596,7 @@ public final class HttpTransport {
     }
 
     /** A scheduler for Vert.x timers, which fire on the context that set them. */
-    private final class ContextTimers implements Scheduler {
+    private record ContextTimers(Vertx vertx) implements Scheduler {
         @Override
         public void soon(Runnable task) {
             vertx.runOnContext(now -> task.run());
@@ -586,7 +609,16 @@ public final class HttpTransport {
         }
     }
 
-    /** Monotonic nanoseconds, for deadlines and backoff. */
+    Scheduler timers() {
+        return timers;
+    }
+
+    /** Monotonic nanoseconds on this transport's clock, for deadlines and backoff. */
+    public long nowNanos() {
+        return clock.nanoTime();
+    }
+
+    /** Monotonic nanoseconds on the system's clock, for code that also serves the event bus client. */
     public static long nanoTime() {
         return CLOCK.nanoTime();
     }

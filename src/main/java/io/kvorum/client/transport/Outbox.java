@@ -77,7 +77,7 @@ final class Outbox {
     private Scheduler.Cancellable lingerTimer;
 
     private boolean takesBatches;
-    private long nextProbeNanos = HttpTransport.nanoTime();
+    private long nextProbeNanos;
 
     /** One attempt of one call, as the outbox sees it. The attempt ignores all events once it is no longer wanted. */
     interface Call {
@@ -117,6 +117,7 @@ final class Outbox {
 
     Outbox(HttpTransport transport, Scheduler scheduler, Linger linger, Endpoint endpoint) {
         this.transport = transport;
+        this.nextProbeNanos = transport.nowNanos();
         this.linger = linger;
         this.scheduler = scheduler;
         this.endpoint = endpoint;
@@ -225,12 +226,12 @@ final class Outbox {
     /** Sends one request, and returns the number of calls in it. */
     private int sendNext() {
         boolean hasCompany = waiting.size() > 1 || underWay.size() >= BUSY;
-        boolean probes = !takesBatches && hasCompany && HttpTransport.nanoTime() - nextProbeNanos >= 0;
+        boolean probes = !takesBatches && hasCompany && transport.nowNanos() - nextProbeNanos >= 0;
         List<Call> calls = probes ? new ArrayList<>() : takeNext();
         underWay.add(calls);
         awaited.add(calls);
         awaitedCalls += calls.size();
-        long leftNanos = HttpTransport.nanoTime();
+        long leftNanos = transport.nowNanos();
         Future<?> request = probes ? probe() : calls.size() == 1 ? calls.get(0).sendAlone() : send(calls);
         request.onComplete(any -> ended(calls, leftNanos));
         return calls.size();
@@ -242,7 +243,7 @@ final class Outbox {
             awaitedCalls -= calls.size();
         }
         if (calls.size() > 1) {
-            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(HttpTransport.nanoTime() - leftNanos));
+            linger.batchEnded(calls.size(), TimeUnit.NANOSECONDS.toMillis(transport.nowNanos() - leftNanos));
         }
         if (!waiting.isEmpty()) {
             flushSoon();
@@ -275,15 +276,15 @@ final class Outbox {
 
     private Future<?> send(List<Call> calls) {
         SharedBatch batch = new SharedBatch(transport, endpoint, calls);
-        long leftNanos = HttpTransport.nanoTime();
+        long leftNanos = transport.nowNanos();
         return batch.send().onSuccess(end -> {
             // A batch that failed at once would make a distant endpoint look saturated ever after.
             if (batch.hasResults()) {
-                queueing.record(calls.stream().allMatch(Outbox::isRead), HttpTransport.nanoTime() - leftNanos);
+                queueing.record(calls.stream().allMatch(Outbox::isRead), transport.nowNanos() - leftNanos);
             }
             if (end != SharedBatch.End.DONE) {
                 takesBatches = false;
-                nextProbeNanos = HttpTransport.nanoTime() + PROBE_NANOS;
+                nextProbeNanos = transport.nowNanos() + PROBE_NANOS;
             }
             if (end == SharedBatch.End.REFUSED) {
                 for (int i = calls.size() - 1; i >= 0; i--) {
@@ -296,7 +297,7 @@ final class Outbox {
 
     /** Checks whether the endpoint supports batches. Meanwhile, calls are sent one by one on the other connections. */
     private Future<?> probe() {
-        nextProbeNanos = HttpTransport.nanoTime() + PROBE_NANOS;
+        nextProbeNanos = transport.nowNanos() + PROBE_NANOS;
         return transport.ask(endpoint, SharedBatch.probe()).onSuccess(inAnyOrder -> takesBatches = inAnyOrder);
     }
 }

@@ -20,7 +20,7 @@ final class PendingCall<T> {
     private final HttpTransport transport;
     private final Payload<T> payload;
     private final Scheduler timers;
-    private final long startNanos = HttpTransport.nanoTime();
+    private final long startNanos;
     final long timeoutMillis;
     final Promise<T> promise = Promise.promise();
 
@@ -42,6 +42,7 @@ final class PendingCall<T> {
 
     PendingCall(HttpTransport transport, Payload<T> payload, Scheduler timers, long timeoutMillis) {
         this.transport = transport;
+        this.startNanos = transport.nowNanos();
         this.payload = payload;
         this.timers = timers;
         this.timeoutMillis = timeoutMillis;
@@ -53,7 +54,7 @@ final class PendingCall<T> {
     }
 
     long elapsedMillis() {
-        return NANOSECONDS.toMillis(HttpTransport.nanoTime() - startNanos);
+        return NANOSECONDS.toMillis(transport.nowNanos() - startNanos);
     }
 
     long remainingMillis() {

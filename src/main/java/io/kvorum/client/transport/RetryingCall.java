@@ -187,11 +187,11 @@ public final class RetryingCall<T> {
         CallAttempt attempt = latest;
         long age = attempt.ageMillis();
         pending.after(reviewMillis(age), this::review);
-        boolean isArriving = attempt.download != null
-                && attempt.download.isOnTime(HttpTransport.nanoTime(), pending.remainingMillis());
+        boolean isArriving =
+                attempt.download != null && attempt.download.isOnTime(transport.nowNanos(), pending.remainingMillis());
         long quietMillis = attempt.stats.patienceMillis(payload.isWrite()) / 2;
         if (age >= quietMillis
-                && !attempt.stats.wasHeardSince(HttpTransport.nanoTime() - MILLISECONDS.toNanos(quietMillis))) {
+                && !attempt.stats.wasHeardSince(transport.nowNanos() - MILLISECONDS.toNanos(quietMillis))) {
             transport.healthChecks().suspect(attempt.endpoint);
         }
         if (isArriving && !endpoints.isSilent(attempt.endpoint)) {
@@ -370,7 +370,7 @@ public final class RetryingCall<T> {
             return;
         }
         attempt.retryReason = RetryReason.of(failure, attempt.tookMillis);
-        attempt.stats.refused(HttpTransport.nanoTime());
+        attempt.stats.refused(transport.nowNanos());
         routing.refused(attempt.retryReason);
         halted = next == Next.UNKNOWN || (payload.isWrite() && unknownOutcomes >= MAX_UNKNOWN_OUTCOMES);
         retry();

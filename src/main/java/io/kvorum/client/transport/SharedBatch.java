@@ -137,7 +137,7 @@ final class SharedBatch {
             body.write(addItem(sharers, bytes, request));
         }
         body.write(']');
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = transport.nowNanos();
         return transport
                 .uploads()
                 .follow(body.size(), request.send(Buffer.buffer(body.toByteArray())))
@@ -149,7 +149,7 @@ final class SharedBatch {
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport
-                                .wholeAnswer(endpoint, response, requestId, Download.of(response))
+                                .wholeAnswer(endpoint, response, requestId, Download.of(response, transport.nowNanos()))
                                 .onSuccess(this::answeredAsWhole)
                                 .mapEmpty());
     }
@@ -186,7 +186,7 @@ final class SharedBatch {
         String id = HttpCall.requestId(response.headers(), requestId);
         BatchResults cutter = new BatchResults(transport.options().maxAnswerBytes(), result -> tell(result, id));
         response.exceptionHandler(read::tryFail);
-        Download download = new Download(0, HttpTransport.nanoTime());
+        Download download = new Download(0, transport.nowNanos());
         response.handler(piece -> {
             transport.arrived(endpoint, download, piece.length());
             cutter.add(piece.getBytes());

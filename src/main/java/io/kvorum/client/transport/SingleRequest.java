@@ -36,7 +36,7 @@ record SingleRequest(
     }
 
     private Future<HttpCall.Answer> byWebClient(RequestOptions options) {
-        long begunNanos = HttpTransport.nanoTime();
+        long begunNanos = transport.nowNanos();
         return transport.byWebClient(this::connect, options, payload.body()).map(response -> {
             transport.heard(attempt.endpoint, response.headers(), begunNanos);
             return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
@@ -60,12 +60,12 @@ record SingleRequest(
 
     private Future<HttpCall.Answer> sendOn(HttpClientRequest request) {
         Buffer body = payload.body();
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = transport.nowNanos();
         Future<HttpClientResponse> head =
                 body == null ? request.send() : transport.uploads().follow(body.length(), request.send(body));
         return head.compose(response -> {
             transport.heard(attempt.endpoint, response, sentNanos);
-            attempt.download = Download.of(response);
+            attempt.download = Download.of(response, transport.nowNanos());
             return transport.wholeAnswer(attempt.endpoint, response, requestId, attempt.download);
         });
     }

@@ -40,7 +40,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     private final WatchOptions options;
     private final Duration silence;
     private final ServerSentEvents parser;
-    private final long begunNanos = HttpTransport.nanoTime();
+    private final long begunNanos;
 
     private Promise<Void> renewal;
     private HttpClientRequest request;
@@ -56,6 +56,7 @@ public final class HttpWatch implements WatchTransport.Connection {
 
     private HttpWatch(HttpTransport transport, Endpoint endpoint, WatchOptions options, Duration silence) {
         this.transport = transport;
+        this.begunNanos = transport.nowNanos();
         this.endpoint = endpoint;
         this.options = options;
         this.silence = silence;

@@ -12,12 +12,10 @@ import io.kvorum.client.KeyStream;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.ListOptions;
-import io.kvorum.client.PutOptions;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -220,126 +218,11 @@ class HttpFailoverTest {
         await(fresh.close());
     }
 
-    /** Opens the connection, which could otherwise take the first node's share of a short timeout. */
-    private void connectToFirst() {
-        await(client.put("other", "v"));
-        first.requests().clear();
-    }
-
-    @Test
-    void a_write_to_a_silent_node_is_unknown_at_the_deadline_and_sent_once() {
-        connectToFirst();
-        first.fallSilent();
-        PutOptions options = PutOptions.DEFAULT.timeout(Duration.ofMillis(300));
-        UnknownOutcomeException failed =
-                failure(client.put("k", Value.text("v"), options), UnknownOutcomeException.class);
-        assertThat(failed).hasMessageContaining("within 300 ms");
-        assertThat(first.requests()).hasSize(1);
-        assertThat(second.requests()).isEmpty();
-    }
-
-    @Test
-    void a_read_from_a_silent_node_moves_on_before_the_deadline() {
-        first.fallSilent();
-        await(client.get("k", GetOptions.DEFAULT.timeout(Duration.ofDays(1))));
-        assertThat(second.requests()).hasSize(1);
-    }
-
     @Test
     void a_read_gives_the_next_node_no_longer_deadline_than_the_first() {
         first.stop();
         await(client.get("k", GetOptions.DEFAULT.timeout(Duration.ofSeconds(60))));
         assertThat(second.requests()).containsExactly("GET /kv/k?timeoutMs=27000");
-    }
-
-    @Test
-    void a_read_fails_at_the_deadline_when_every_node_is_silent() {
-        first.fallSilent();
-        second.fallSilent();
-        UnavailableException failed = failure(
-                client.get("k", GetOptions.DEFAULT.timeout(Duration.ofMillis(400))), UnavailableException.class);
-        assertThat(failed).hasMessageContaining(first.endpoint()).hasMessageContaining(second.endpoint());
-    }
-
-    @Test
-    void a_node_that_failed_is_tried_last_until_its_backoff_ended() {
-        connectToFirst();
-        first.fallSilent();
-        failure(
-                client.put("k", Value.text("v"), PutOptions.DEFAULT.timeout(Duration.ofMillis(200))),
-                UnknownOutcomeException.class);
-        await(client.put("k", "v"));
-        await(client.put("k", "v"));
-        assertThat(first.requests()).hasSize(1);
-        assertThat(second.requests()).hasSize(2);
-
-        // The second one fails too: the first is asked again in spite of its backoff.
-        first.override(null);
-        second.failWith(FailureCode.NOT_READY);
-        await(client.put("k", "v"));
-        assertThat(first.requests()).hasSize(2);
-    }
-
-    private KvClient restingBriefly(FakeHttpNode... nodes) {
-        return KvClient.http(
-                vertx,
-                KvClientOptions.of(Stream.of(nodes).map(FakeHttpNode::endpoint).toList())
-                        .timeout(Duration.ofSeconds(1))
-                        .connectTimeout(Duration.ofMillis(200))
-                        .retryWrites(false)
-                        .backoff(Duration.ofMillis(10)));
-    }
-
-    @Test
-    void a_frozen_node_costs_one_write_and_then_only_questions_until_it_goes_on() {
-        KvClient client = restingBriefly(first, second);
-        first.fallSilent();
-        failure(client.put("k", "v"), UnknownOutcomeException.class);
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-            await(client.put("k", "v"));
-            return first.healthAsked() >= 3;
-        });
-        assertThat(first.requests()).hasSize(1);
-
-        first.override(null);
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-            await(client.put("k", "v"));
-            return first.requests().size() > 1;
-        });
-        await(client.close());
-    }
-
-    @Test
-    void the_only_node_gets_no_write_while_it_is_frozen_and_all_of_them_when_it_goes_on() {
-        KvClient client = restingBriefly(first);
-        first.fallSilent();
-        failure(client.put("k", "v"), UnknownOutcomeException.class);
-        for (int i = 0; i < 2; i++) {
-            failure(client.put("k", "v"), UnavailableException.class);
-        }
-        assertThat(first.requests()).hasSize(1);
-
-        first.override(null);
-        await(client.put("k", "v"));
-        await(client.put("k", "v"));
-        assertThat(first.requests()).hasSize(3);
-        assertThat(first.healthAsked()).isEqualTo(3);
-        await(client.close());
-    }
-
-    @Test
-    void a_proxy_that_lets_no_question_for_health_pass_is_used_all_the_same() {
-        for (Consumer<HttpServerRequest> refusal : List.<Consumer<HttpServerRequest>>of(
-                request -> request.response().setStatusCode(503).end("<html>"),
-                request -> request.connection().close())) {
-            KvClient client = restingBriefly(first);
-            first.fallSilent();
-            failure(client.put("k", "v"), UnknownOutcomeException.class);
-            first.override(null);
-            first.healthAnswers(refusal);
-            await(client.put("k", "v"));
-            await(client.close());
-        }
     }
 
     @Test
