@@ -51,6 +51,7 @@ class DocumentsTest {
                                     Path.of("src/test/java/io/kvorum/mutant/moves.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/disk.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/backups.md"),
+                                    Path.of("src/test/java/io/kvorum/mutant/client.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/mistakes.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/purges.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/restores.md"),

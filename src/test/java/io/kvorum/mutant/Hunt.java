@@ -17,12 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Plants mutants and lets their checks look for them. With control, what noticed a mutant is tried on the real code too, in
+ * Plants mutants and lets their checks look for them. As a control, what noticed a mutant is tried on the real code too, in
  * the same place; else the place could be what the check objects to. Many threads may hunt at a time.
  */
 final class Hunt implements AutoCloseable {
     private final Path directory;
-    /** Null without control. */
     private final Laboratory real;
 
     private final Map<Check, Optional<Caught>> inRealCode = new ConcurrentHashMap<>();
@@ -31,7 +30,7 @@ final class Hunt implements AutoCloseable {
      * What became of a mutant.
      *
      * @param caught null when nothing noticed
-     * @param control what the same check finds in the real code; null when nothing, as it must be, and without control
+     * @param control what the same check finds in the real code; null when nothing, as it must be
      * @param seed the last that was tried; 0 when a test class looked
      * @param seeds how many were tried; 0 when a test class looked
      * @param millis of real time, without the control
@@ -42,13 +41,13 @@ final class Hunt implements AutoCloseable {
      * @param mutants those that may be hunted
      * @param directory empty; takes the changed classes
      */
-    Hunt(Collection<Mutant> mutants, Path directory, boolean control) throws IOException {
+    Hunt(Collection<Mutant> mutants, Path directory) throws IOException {
         this.directory = directory;
         Set<String> files = mutants.stream()
                 .flatMap(mutant -> mutant.edits().stream())
                 .map(Edit::file)
                 .collect(Collectors.toCollection(TreeSet::new));
-        real = control ? new Laboratory(files, List.of(), Files.createDirectory(directory.resolve("real"))) : null;
+        real = new Laboratory(files, List.of(), Files.createDirectory(directory.resolve("real")));
     }
 
     /**
@@ -76,7 +75,7 @@ final class Hunt implements AutoCloseable {
             }
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
-        Caught control = caught == null || real == null ? null : inRealCode(noticed);
+        Caught control = caught == null ? null : inRealCode(noticed);
         return new Finding(mutant, caught, control, seed, tried, millis);
     }
 
@@ -93,8 +92,6 @@ final class Hunt implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (real != null) {
-            real.close();
-        }
+        real.close();
     }
 }

@@ -54,6 +54,7 @@ class MutantDocumentsTest {
                         .filter(mutant -> !WatchMutants.ALL.contains(mutant)
                                 && !MoveMutants.ALL.contains(mutant)
                                 && !BackupMutants.ALL.contains(mutant)
+                                && !ClientMutants.ALL.contains(mutant)
                                 && !DiskMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
                                 && !TaskMutants.ALL.contains(mutant)
@@ -65,6 +66,7 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("watches.md"), WatchMutants.ALL);
         requireTable(FOLDER.resolve("moves.md"), MoveMutants.ALL);
         requireTable(FOLDER.resolve("backups.md"), BackupMutants.ALL);
+        requireTable(FOLDER.resolve("client.md"), ClientMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
         requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
         requireTable(FOLDER.resolve("mistakes.md"), MistakeMutants.ALL);

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Plants one bug after the other and lets the checks find it; what found which is written to {@code target/mutants.md}.
- * {@code -Dmutant=name} plants that one only, or all whose names fit that pattern. {@code -Dmutant.control=true} lets each check that noticed look at the real code
- * too. {@code -Dmutant.from=S} looks from that seed on instead of trying the seed first that is known to find it; from 1 on it
+ * {@code -Dmutant=name} plants that one only, or all whose names fit that pattern. Each check that noticed must pass on the real code.
+ * {@code -Dmutant.from=S} looks from that seed on instead of trying the seed first that is known to find it; from 1 on it
  * must be that seed that finds it. {@code -Dmutant.sample=N -Dmutant.changed=FILE} plants a {@link MutantSample}, with the changed
  * files that FILE lists.
  */
@@ -73,7 +75,7 @@ class MutantIT {
         });
         logLevel = LOGS.getLevel();
         LOGS.setLevel(Level.OFF);
-        hunt = new Hunt(Mutants.ALL, directory, Boolean.getBoolean("mutant.control"));
+        hunt = new Hunt(chosen(), directory);
     }
 
     @AfterAll
@@ -112,9 +114,21 @@ class MutantIT {
         MutantCompiler compiler = new MutantCompiler(Path.of("src", "main", "java"), Path.of("target", "classes"));
         Path classes = Files.createDirectories(directory.resolve("unplanted"));
         List<Mutant> planted = System.getProperty("mutant") == null ? chosen() : Mutants.ALL;
-        assertThat(Mutants.ALL)
-                .filteredOn(mutant -> !planted.contains(mutant))
-                .allSatisfy(mutant -> compiler.compile(mutant.files(), mutant.edits(), classes));
+        List<Mutant> left = new ArrayList<>(Mutants.ALL);
+        left.removeAll(planted);
+        while (!left.isEmpty()) {
+            // Starting the compiler costs more than a file does, so mutants of different files share a run.
+            Set<String> files = new HashSet<>();
+            List<Mutant.Edit> edits = new ArrayList<>();
+            for (Mutant mutant : List.copyOf(left)) {
+                if (Collections.disjoint(files, mutant.files())) {
+                    files.addAll(mutant.files());
+                    edits.addAll(mutant.edits());
+                    left.remove(mutant);
+                }
+            }
+            compiler.compile(files, edits, classes);
+        }
     }
 
     private static List<Mutant> chosen() throws IOException {

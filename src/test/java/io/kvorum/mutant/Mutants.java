@@ -19,6 +19,7 @@ final class Mutants {
                     PaxosMutants.ALL,
                     AddMutants.ALL,
                     RetryMutants.ALL,
+                    ClientMutants.ALL,
                     ReservedPurgeMutants.ALL,
                     ClockMutants.ALL,
                     VoterMutants.ALL,
