@@ -32,7 +32,6 @@ import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -53,9 +52,10 @@ public final class SimClient {
             FailureCode.TOO_MANY_SIBLINGS,
             FailureCode.ID_TOO_OLD);
 
-    /** Rounds of one key that run at once may leave an outcome unknown in any cluster. */
-    private static final List<String> CROSSED =
-            List.of("overlapped with another write to the same key", "because the key was modified concurrently");
+    private static final String CONTENDED = "outcome unknown under contention";
+
+    /** For all clients of a run without faults. Most such runs have none. */
+    private static final int MAX_CONTENDED = 12;
 
     private final SimCluster cluster;
     private final String name;
@@ -340,11 +340,25 @@ public final class SimClient {
                         && failure.getMessage().startsWith("Node " + node.id() + " stopped responding"));
     }
 
+    /** Concurrent writes to a key may leave a few outcomes unknown. Only a write without an id can lose track of its own round. */
+    private boolean excuseContention(BusMessage<?> question, KvorumException failure) {
+        if (failure.code() != FailureCode.OUTCOME_UNKNOWN || !(question instanceof CoordinatorMessages.Write write)) {
+            return false;
+        }
+        boolean wasPreempted = !write.request().options().says(RequestFields.ID)
+                && failure.getMessage().contains("overlapped with another write");
+        if (!wasPreempted && !failure.getMessage().contains("the key was modified concurrently")) {
+            return false;
+        }
+        cluster.coverage().count(CONTENDED);
+        return cluster.coverage().times(CONTENDED) <= MAX_CONTENDED;
+    }
+
     private void requireNoFailureWithoutFault(SimNode node, BusMessage<?> question, long began, Throwable failure) {
         if (cluster.isCalm()
                 && failure instanceof KvorumException known
                 && !ANSWERS.contains(known.code())
-                && CROSSED.stream().noneMatch(known.getMessage()::contains)
+                && !excuseContention(question, known)
                 && !isQueuedAtFormerReplica(node, question, known)
                 && !blamesStalledNode(known, began)) {
             cluster.broken(new Violation(

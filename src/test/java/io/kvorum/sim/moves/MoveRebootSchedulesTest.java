@@ -82,7 +82,7 @@ class MoveRebootSchedulesTest {
         MoveTraffic traffic = new MoveTraffic(founded);
         beginMove(founded, 1, 2, 4);
 
-        reboot(traffic::pauseFor, node);
+        reboot(traffic::slowDownFor, node);
 
         assertSameMoveEndsWith(1, 2, 4);
         traffic.assertNothingLostAmong(1, 2, 4);
@@ -96,7 +96,7 @@ class MoveRebootSchedulesTest {
 
         for (int node = 4; node >= 1; node--) {
             script.changeAddress(node);
-            reboot(traffic::pauseFor, node);
+            reboot(traffic::slowDownFor, node);
         }
 
         assertSameMoveEndsWith(1, 2, 3, 4);

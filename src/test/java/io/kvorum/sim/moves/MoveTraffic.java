@@ -20,8 +20,10 @@ final class MoveTraffic {
     private static final String PLAIN = "plain";
     private static final String COUNTER = "counter";
     private static final long TICK_NANOS = 1_000_000;
+    private static final long SLOWEST_TICK_NANOS = 100 * TICK_NANOS;
     private static final long HURRY_MILLIS = 10;
     private static final long SLOW_MILLIS = 400;
+    private static final long SLOWEST_MILLIS = 3_000;
 
     private final MoveScript script;
     private final MoveClient client;
@@ -37,6 +39,7 @@ final class MoveTraffic {
     private long maxCount;
     private long epochs;
     private long changedMillis;
+    private long intervalMillis = SLOW_MILLIS;
     private int turn;
     private boolean stopped;
 
@@ -51,7 +54,7 @@ final class MoveTraffic {
         }
 
         void advance(long now) {
-            if (last.isComplete() && (now - changedMillis < HURRY_MILLIS || now - beganMillis >= SLOW_MILLIS)) {
+            if (last.isComplete() && (now - changedMillis < HURRY_MILLIS || now - beganMillis >= intervalMillis)) {
                 beganMillis = now;
                 last = request.get().onFailure(failure -> failures.add(now + " ms: " + failure.getMessage()));
             }
@@ -94,15 +97,14 @@ final class MoveTraffic {
             changedMillis = script.nowMillis();
         }
         lanes.forEach(lane -> lane.advance(script.nowMillis()));
-        script.cluster().time().after(TICK_NANOS, this::tick);
+        script.cluster().time().after(intervalMillis == SLOW_MILLIS ? TICK_NANOS : SLOWEST_TICK_NANOS, this::tick);
     }
 
-    /** Lets time pass without requests, which is much cheaper. */
-    void pauseFor(long millis) {
-        stopped = true;
+    /** Lets time pass with few requests, which is much cheaper. */
+    void slowDownFor(long millis) {
+        intervalMillis = SLOWEST_MILLIS;
         script.pass(millis);
-        stopped = false;
-        tick();
+        intervalMillis = SLOW_MILLIS;
     }
 
     /** Joining nodes and those that have left take requests too. */

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How zones come to be used, and what goes on while one of them is down. Nodes 1 and 4 share a zone, as do 2 and 5, and 3 and 6. */
+@Tag("medium")
 class MoveZoneSchedulesTest {
     private static final LayoutRequest ZONES_ON = new LayoutRequest(null, null, null, true, null);
     /** By then pings have shown who is down. */
@@ -118,7 +119,7 @@ class MoveZoneSchedulesTest {
         assertThat(script.client().keys(2)).contains("cold0", "cold7");
 
         script.start(7);
-        traffic.pauseFor(TimeUnit.MINUTES.toMillis(14));
+        traffic.slowDownFor(TimeUnit.MINUTES.toMillis(14));
         script.until(
                 "the keys",
                 () -> script.topology(7).isMember("node7") && script.node(7).votes());
