@@ -34,8 +34,8 @@
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
     <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- Tests with these tags belong to the profile `proof`. -->
-    <excludedGroups>long,released</excludedGroups>
+    <!-- Tests with these tags run in CI and in the profile `proof`. src/docs/internals/testing.md explains them. -->
+    <excludedGroups>medium,seeds,deploy,long,released</excludedGroups>
     <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
     <test.forks>3</test.forks>
     <!-- The short tests of real processes mostly wait, so two run side by side. The long ones need the processors. -->
@@ -486,6 +486,29 @@
         <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
     </profile>
+    <!-- A test that -Dtest or -Dit.test names runs unless it is long. `proof` overrides these two, so it must follow them. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long,released</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long,released</excludedGroups>
+      </properties>
+    </profile>
     <!-- The long proofs: `mvn verify -Pproof`. What they may take is mostly said in time, see src/docs/internals/testing.md. -->
     <profile>
       <id>proof</id>
@@ -512,6 +535,7 @@
                   <clocks.minutes>1</clocks.minutes>
                   <list.minutes>1</list.minutes>
                   <watch.minutes>1</watch.minutes>
+                  <mistakes.minutes>1</mistakes.minutes>
                   <move.minutes>2</move.minutes>
                   <conditional.minutes>3</conditional.minutes>
                   <ends.seeds>20</ends.seeds>
@@ -528,7 +552,6 @@
               <configuration>
                 <systemPropertyVariables>
                   <kvorum.seed>fresh</kvorum.seed>
-                  <mutant.control>true</mutant.control>
                   <nemesis.kills>50</nemesis.kills>
                   <kvorum.matrix.depth>2</kvorum.matrix.depth>
                 </systemPropertyVariables>

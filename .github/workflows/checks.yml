@@ -22,13 +22,13 @@ jobs:
       matrix:
         include:
           - name: build
-            steps: verify lint install reproducible examples cluster-manager
+            steps: verify lint install reproducible spring examples cluster-manager
           - name: simulations
-            steps: units simulations mutants ${{ inputs.full && 'matrix fuzz' || '' }}
+            steps: units threads simulations mutants ${{ inputs.full && 'matrix fuzz' || '' }}
           - name: processes
             steps: processes released upgrades
           - name: interfaces
-            steps: chart openapi console cluster languages
+            steps: deploy chart openapi console cluster languages
     steps:
       - uses: actions/checkout@v5
         with:
@@ -45,14 +45,32 @@ jobs:
       - name: Run the steps
         env:
           ARGUMENTS: ${{ inputs.full && 'full' || '' }} ${{ matrix.steps }}
+          CI_KEEP_GOING: 1
           CI_BASE: ${{ github.event.pull_request.base.sha }}
         run: |
           read -ra arguments <<<"$ARGUMENTS"
-          sudo --preserve-env=CI,CI_BASE,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"
-      - if: failure()
+          sudo --preserve-env=CI,CI_BASE,CI_KEEP_GOING,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"
+      - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ matrix.name }}
           path: |
             target/ci/*.log
             target/*-reports
+            src/modules/*/target/*-reports
+
+  completeness:
+    needs: run
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: logs-*
+          merge-multiple: true
+      - run: .ci/completeness.py
+        env:
+          CI_DEPTH: ${{ inputs.full && 'full' || 'usual' }}

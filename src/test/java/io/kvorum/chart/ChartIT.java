@@ -169,11 +169,20 @@ class ChartIT {
     }
 
     @Test
+    void rendered_without_the_cluster_one_node_installs_and_grows_to_three_copies() throws IOException {
+        syncInTurn("growth", 1, 3);
+    }
+
+    @Test
     @Tag("full")
     void rendered_without_the_cluster_one_node_installs_grows_to_three_copies_shrinks_and_grows_again()
             throws IOException {
-        try (Release release = open("gitops")) {
-            for (int replicas : List.of(1, 4, 3, 4)) {
+        syncInTurn("gitops", 1, 4, 3, 4);
+    }
+
+    private static void syncInTurn(String namespace, int... sizes) throws IOException {
+        try (Release release = open(namespace)) {
+            for (int replicas : sizes) {
                 release.sync("replicas=" + replicas);
                 release.awaitHealthy(replicas);
             }

@@ -7,9 +7,11 @@ import io.kvorum.version.HybridTimestamp;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each history is linearizable up to its last call, which makes it wrong. The ETag of the value "a" is "A". */
+@Tag("deploy")
 class PorcupineTest {
     private static final long SLACK_MILLIS = 100;
 

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client and command line with a real node behind a real nginx. */
+@Tag("deploy")
 class BehindNginxTest {
     /** Each of them is another key, or another route, once its path is tidied. */
     private static final List<String> UNTIDY = List.of(

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packaged jar as a command: what only a process of its own can show. */
 @ExtendWith(VertxExtension.class)
 @NeedsPosix
+@Tag("deploy")
 class CliJarIT {
     @TempDir
     private Path directory;

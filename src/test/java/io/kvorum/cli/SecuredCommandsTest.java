@@ -43,6 +43,7 @@ import picocli.CommandLine.Mixin;
 
 /** The commands against a whole node that requires TLS and has accounts. */
 @NeedsPosix
+@Tag("medium")
 class SecuredCommandsTest extends CliTest {
     @TempDir
     private static Path directory;

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code deploy/nginx.conf} does when nodes fail. nginx begins with the first of them. */
 @ExtendWith(VertxExtension.class)
+@Tag("deploy")
 class NginxConfTest {
     private Vertx vertx;
     private List<FakeHttpNode> nodes;

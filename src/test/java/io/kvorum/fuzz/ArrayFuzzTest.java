@@ -15,9 +15,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Arrays of many requests that clients send. */
+@Tag("medium")
 class ArrayFuzzTest {
     /** Members twice are for whoever reads the item. */
     private static final JsonMapper MAPPER = JsonMapper.builder()

@@ -26,9 +26,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Batches that nodes send each other, one item a line, and their results. */
+@Tag("medium")
 class BatchFuzzTest {
     private static final int MAX = 4;
 

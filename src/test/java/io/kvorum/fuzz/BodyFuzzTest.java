@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** JSON bodies that clients send. */
+@Tag("medium")
 class BodyFuzzTest {
     private static final Set<FailureCode> REFUSALS = Set.of(FailureCode.INVALID_REQUEST, FailureCode.TOO_LARGE);
 

@@ -41,11 +41,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Messages that any verticle may send over the event bus. */
 @ExtendWith(VertxExtension.class)
+@Tag("medium")
 class BusMessageFuzzTest {
     private static final QuorumResult EVIDENCE = new QuorumResult(1, 1, 1, List.of("node1"), true);
     private static final Set<FailureCode> REFUSALS = Set.of(

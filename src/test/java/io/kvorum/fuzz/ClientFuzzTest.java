@@ -17,9 +17,11 @@ import io.kvorum.failure.Outcome;
 import io.kvorum.fuzz.Input.Origin;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Answers that a client gets, from nodes or from whatever stands before them. */
+@Tag("medium")
 class ClientFuzzTest {
     private static final String REPLICAS = "\"replicas\":{\"n\":3,\"required\":2,\"asked\":2,\"answered\":2,"
             + "\"answeredBy\":[\"node1\",\"node2\"],\"strict\":true}";

@@ -35,10 +35,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Configuration files, environment variables and flags. */
+@Tag("medium")
 class ConfigFuzzTest {
     /** As long as a file may be. */
     private static final int LONGEST = 1 << 20;

@@ -13,9 +13,11 @@ import io.kvorum.testing.Versions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One member's question to another for a directory, from the wire to the key index. */
+@Tag("medium")
 class DirectoryFuzzTest {
     /** Characters of each length in UTF-8, with the first and the last of all. */
     private static final List<String> LETTERS = List.of("\0", "/", "\u00ff", "\uffff", "\udbff\udfff");

@@ -27,9 +27,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes that one node hands to another, and the answers to them. */
+@Tag("medium")
 class ForwardFuzzTest {
     @Test
     void a_forwarded_write_is_taken_just_when_a_plain_reading_of_it_is_one() throws InterruptedException {

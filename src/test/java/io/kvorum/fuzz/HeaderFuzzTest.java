@@ -14,9 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Headers that clients send. */
+@Tag("medium")
 class HeaderFuzzTest {
     /** As long as all headers together may be with the default limits. */
     private static final int LONGEST = 16 * 1024;

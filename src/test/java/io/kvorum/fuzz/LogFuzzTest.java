@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Segments of the log, whole and line by line. */
+@Tag("medium")
 class LogFuzzTest {
     private static final long SEGMENT = 3;
 

@@ -12,9 +12,11 @@ import io.kvorum.version.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lines of the log, the wire and the snapshot. */
+@Tag("medium")
 class RecordFuzzTest {
     /** Long enough that whatever grows with the square of it does not end. */
     private static final int LONGEST = 3 << 20;

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots. */
+@Tag("medium")
 class SnapshotFuzzTest {
     @Test
     void a_snapshot_is_good_only_as_it_was_written() throws InterruptedException {

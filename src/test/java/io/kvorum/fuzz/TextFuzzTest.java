@@ -14,9 +14,11 @@ import io.kvorum.version.HybridTimestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Small texts that stand inside of everything else: what is read is written the same again. */
+@Tag("medium")
 class TextFuzzTest {
     @Test
     void a_timestamp_has_one_spelling() throws InterruptedException {

@@ -13,9 +13,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Context tokens, which clients hand back. */
+@Tag("medium")
 class TokenFuzzTest {
     private static final String KEY = "hello";
     /** Format, mark of the key and timestamp. */

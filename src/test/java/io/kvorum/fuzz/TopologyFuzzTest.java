@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Member lists, from disk and from other nodes. */
+@Tag("medium")
 class TopologyFuzzTest {
     private static final int LONGEST = 1 << 20;
 

@@ -23,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Key ranges that nodes ask each other for. */
+@Tag("medium")
 class TransferFuzzTest {
     @Test
     void a_request_for_key_ranges_is_taken_just_when_a_plain_reading_of_it_is_one() throws InterruptedException {

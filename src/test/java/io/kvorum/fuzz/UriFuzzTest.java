@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Request targets: keys in paths, parameters in queries. */
+@Tag("medium")
 class UriFuzzTest {
     /** As long as a request line may be with the default limits. */
     private static final int LONGEST = 8192;

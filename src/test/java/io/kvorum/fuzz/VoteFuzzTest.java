@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Paxos messages, and the votes on them. */
+@Tag("medium")
 class VoteFuzzTest {
     private static final String KEY = "a \"key\"\n ä";
     private static final HybridTimestamp ROUND = HybridTimestamp.ofMillis(1_763_846_033_123L);

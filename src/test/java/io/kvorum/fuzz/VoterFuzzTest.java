@@ -18,9 +18,11 @@ import io.kvorum.version.MalformedRecordException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The file of a voter, and what nodes say about voter lists. */
+@Tag("medium")
 class VoterFuzzTest {
     private static final Placement PLACEMENT = new Placement(1, 2);
     private static final VoterList ONE = VoterList.parse("a@0123456789abcdef");

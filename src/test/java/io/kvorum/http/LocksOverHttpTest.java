@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The manual's shell functions share a lock with the Java client. */
 // An interrupt does not end a read from a shell that prints nothing.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("deploy")
 class LocksOverHttpTest {
     private static final Pattern FUNCTIONS = Pattern.compile("(?s)## Over HTTP.*?```bash\n(.*?)\n(acquire &&.*?)\n```");
     private static final String HAS_TOOLS =

@@ -28,12 +28,14 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers that are sent while they are made, in HTTP/1.0 and through nginx. */
+@Tag("deploy")
 class ProxiedStreamsTest {
     private static final String LINES = "application/x-ndjson";
     private static final String ITEM = "{\"key\":\"k\",\"value\":\"v\"}";

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The alarms go off when they should, and the dashboard's queries parse. Without Prometheus' own {@code promtool} this is skipped;
  * with {@code REQUIRE_PROMTOOL=1} in the environment it fails instead.
  */
+@Tag("deploy")
 class AlertRulesTest {
     @BeforeEach
     void needPromtool() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application with a pom of its own, in src/test/application, that depends on Kvorum as installed. */
 @NeedsPosix
+@Tag("deploy")
 class ApplicationIT {
     private static final Path PROJECT =
             Path.of(System.getProperty("kvorum.basedir", "")).toAbsolutePath();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes under load go through the steps of operate/securing.md, with the commands, settings and checks that stand there. */
 @Tag("long")
-@Tag("full")
 @NeedsPosix
+@Tag("deploy")
 class ChangeOverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -79,6 +79,15 @@ class ChangeOverIT {
     }
 
     @Test
+    void an_open_cluster_gets_tls_and_accounts_without_a_failed_request() throws Exception {
+        follow("From an open cluster to TLS and accounts");
+        assertDoorIsShut();
+
+        clients.assertNothingFailedOrLost(called.get(0));
+    }
+
+    @Test
+    @Tag("full")
     void an_open_cluster_gets_tls_accounts_and_new_certificates_and_goes_back_without_a_failed_request()
             throws Exception {
         follow("From an open cluster to TLS and accounts");
@@ -94,6 +103,7 @@ class ChangeOverIT {
     }
 
     @Test
+    @Tag("full")
     void an_open_cluster_gets_a_secret_and_accounts_and_goes_back_without_a_failed_request() throws Exception {
         follow("With a cluster secret instead of TLS");
         assertDoorIsShut();

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Volumes over a network may take what they have no room for, and say so at the next fsync. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has strace")
+@Tag("deploy")
 class FullVolumeIT {
     private static final int MAY_PASS = 5;
     /** Too long to be written by the event loop, which asks for no fsync of its own. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * longer than any range in the rules for missing nodes. {@link AlertRulesTest} fails if promtool is required but missing.
  */
 @Tag("long")
+@Tag("deploy")
 class LargeClusterAlertsTest {
     private static final int NODES = 48;
     private static final IntPredicate ZONE = node -> node % 3 == 0;

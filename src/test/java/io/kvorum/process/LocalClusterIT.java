@@ -90,6 +90,7 @@ class LocalClusterIT {
     }
 
     @Test
+    @Tag("deploy")
     void a_node_that_there_is_not_is_an_error_and_stops_nothing() throws Exception {
         Program.Ended ended = localCluster("stop", "node1", "node4");
 

@@ -25,31 +25,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Twelve real nodes in three zones, a process for each zone, under the load of an application that was given one address. */
+/** Real nodes in three zones, a process for each zone, under the load of an application that was given one address. */
 @Tag("long")
-@Tag("full")
 @NeedsPosix
+@Tag("deploy")
 class LostZoneIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Pattern SERVED_A_KEY =
             Pattern.compile("kvorum_http_requests_seconds_count\\{[^}]*route=\"/kv/");
-
-    // As in the runbook, the zone of node3 is lost.
-    private static final List<Integer> ZONE_A = List.of(1, 4, 7, 10);
-    private static final List<Integer> ZONE_B = List.of(2, 5, 8, 11);
-    private static final List<Integer> LOST = List.of(3, 6, 9, 12);
-    private static final List<Integer> REPLACEMENTS = List.of(13, 14, 15, 16);
-    private static final List<Integer> FOUNDERS = all(ZONE_A, ZONE_B, LOST);
-    private static final List<Integer> RECOVERED = all(ZONE_A, ZONE_B, REPLACEMENTS);
-    private static final List<Integer> GROWN =
-            Stream.concat(RECOVERED.stream(), Stream.of(17, 18, 19)).toList();
 
     /** Written once before the loss, and never read, so only the moves can take them to new replicas. */
     private static final List<String> ARCHIVE =
@@ -59,6 +48,8 @@ class LostZoneIT {
     private final List<NodeApi> nodes = ports.stream().map(NodeApi::onLoopback).toList();
     private final Map<String, KvorumProcess> zones = new HashMap<>();
     private final List<KvorumProcess> processes = new ArrayList<>();
+    private final List<Integer> members = new ArrayList<>();
+    private List<Integer> founders;
     private OperatorShell shell;
 
     @TempDir
@@ -71,7 +62,20 @@ class LostZoneIT {
     }
 
     @Test
+    void no_call_fails_while_two_of_six_nodes_are_lost_with_their_zone_and_replaced() throws Exception {
+        loseZone(6, false);
+    }
+
+    @Test
+    @Tag("full")
     void no_call_fails_while_a_zone_is_lost_and_replaced_and_the_cluster_grows_to_fifteen() throws Exception {
+        loseZone(12, true);
+    }
+
+    /** As in the runbook, the zone of node3 is lost. */
+    private void loseZone(int size, boolean grows) throws Exception {
+        founders = numbers(1, size);
+        members.addAll(founders);
         shell = new OperatorShell(directory, nodes, () -> {});
         shell.run("export KVORUM_SERVER=kv1:8080,kv2:8080,kv3:8080");
         found();
@@ -85,7 +89,7 @@ class LostZoneIT {
         try (KvConnection kv = KvClient.connect(options);
                 ApplicationLoad load = new ApplicationLoad(kv)) {
             load.start();
-            awaitCallsAt(FOUNDERS, load);
+            awaitCallsAtAll(load);
             ARCHIVE.stream()
                     .map(key -> kv.async().put(key, key).toCompletableFuture())
                     .toList()
@@ -97,12 +101,10 @@ class LostZoneIT {
             replaceTheZone();
             load.awaitProgress();
 
-            start("a", List.of(17), joining());
-            start("b", List.of(18), joining());
-            start("c", List.of(19), joining());
-            awaitAllUp(GROWN);
-            report("Grew to 15 nodes");
-            awaitCallsAt(GROWN, load);
+            if (grows) {
+                grow();
+            }
+            awaitCallsAtAll(load);
 
             load.assertNothingFailedOrLost();
             assertReplicasHoldTheArchive();
@@ -113,13 +115,13 @@ class LostZoneIT {
 
     private void found() throws IOException {
         JsonArray peers = new JsonArray();
-        FOUNDERS.forEach(number -> peers.add(JsonObject.of("id", id(number), "address", address(number))));
+        founders.forEach(number -> peers.add(JsonObject.of("id", id(number), "address", address(number))));
         JsonObject cluster = JsonObject.of("founders", "all", "peers", peers);
-        report("Starting 12 nodes");
-        start("a", ZONE_A, cluster);
-        start("b", ZONE_B, cluster);
-        start("c", LOST, cluster);
-        awaitAllUp(FOUNDERS);
+        report("Starting the founders");
+        start("a", foundersOfZone(1), cluster);
+        start("b", foundersOfZone(2), cluster);
+        start("c", foundersOfZone(3), cluster);
+        awaitAllUp();
         report("Founded the cluster");
     }
 
@@ -130,13 +132,26 @@ class LostZoneIT {
         for (String line : blocks.get(0).lines()) {
             runPatiently(line);
         }
-        start("c", REPLACEMENTS, joining());
-        String members = RECOVERED.stream().map(LostZoneIT::id).collect(Collectors.joining(","));
+        List<Integer> replacements = numbers(founders.size() + 1, founders.size() / 3);
+        start("c", replacements, joining());
+        members.removeAll(foundersOfZone(3));
+        members.addAll(replacements);
+        String ids = members.stream().map(LostZoneIT::id).collect(Collectors.joining(","));
         for (String line : blocks.get(1).lines()) {
-            runPatiently(line.replaceFirst("--members \\S+", "--members " + members));
+            runPatiently(line.replaceFirst("--members \\S+", "--members " + ids));
         }
-        awaitAllUp(RECOVERED);
+        awaitAllUp();
         report("Replaced zone c");
+    }
+
+    private void grow() throws IOException {
+        for (String zone : List.of("a", "b", "c")) {
+            int number = members.get(members.size() - 1) + 1;
+            start(zone, List.of(number), joining());
+            members.add(number);
+        }
+        awaitAllUp();
+        report("Grew by a node in each zone");
     }
 
     private void runPatiently(String command) throws Exception {
@@ -165,8 +180,8 @@ class LostZoneIT {
         }
     }
 
-    /** Waits until exactly these are the members, in zones, and no change is left. */
-    private void awaitAllUp(List<Integer> members) {
+    /** Waits until the cluster has exactly the expected members, in zones, and no change is left. */
+    private void awaitAllUp() {
         patiently().untilAsserted(() -> {
             JsonNode status = node(1).ask("/cluster/status").body();
             assertThat(status.path("nodes").valueStream().map(LostZoneIT::summary))
@@ -183,8 +198,8 @@ class LostZoneIT {
                 + node.at("/voting/state").asText();
     }
 
-    /** Waits until the client has discovered these nodes, and called each of them. */
-    private void awaitCallsAt(List<Integer> members, ApplicationLoad load) {
+    /** Waits until the client has discovered the members, and called each of them. */
+    private void awaitCallsAtAll(ApplicationLoad load) {
         for (int number : members) {
             patiently()
                     .alias("a call at " + id(number))
@@ -200,7 +215,7 @@ class LostZoneIT {
         for (String key : ARCHIVE) {
             JsonNode owners =
                     node(1).ask("/cluster/owners/" + NodeApi.encode(key)).body().path("owners");
-            List<Integer> replicas = GROWN.stream()
+            List<Integer> replicas = members.stream()
                     .filter(number -> owners.findValuesAsText("id").contains(id(number)))
                     .toList();
             assertThat(replicas).hasSize(3).allSatisfy(number -> assertThat(
@@ -231,7 +246,12 @@ class LostZoneIT {
         return "node" + number;
     }
 
-    private static List<Integer> all(List<Integer> a, List<Integer> b, List<Integer> c) {
-        return Stream.of(a, b, c).flatMap(List::stream).sorted().toList();
+    /** Every third node, from the first on. */
+    private List<Integer> foundersOfZone(int first) {
+        return founders.stream().filter(number -> number % 3 == first % 3).toList();
+    }
+
+    private static List<Integer> numbers(int first, int count) {
+        return IntStream.range(first, first + count).boxed().toList();
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsPosix
+@Tag("medium")
 class ShutdownIT {
     @TempDir
     private Path directory;

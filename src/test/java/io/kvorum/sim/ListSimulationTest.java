@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters whose keys are listed all the time. {@link SeedTest} has the properties of {@code list}. */
+@Tag("medium")
 class ListSimulationTest {
     @Test
     @Tag("seeds")

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters whose layout an operator changes. {@link SeedTest} has the properties of {@code move}. */
+@Tag("medium")
 class MoveSimulationTest {
     private static final int SEEDS_OF_A_PROOF = 60;
     private static final String[] OF_A_PROOF = {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class BackupUnitTest extends CliTest {
     private Path directory;
 
     @Test
+    @Tag("deploy")
     void systemd_has_nothing_to_say_about_the_units() throws Exception {
         assumeTrue(Program.isInstalled("systemd-analyze"), "The units are not checked: there is no systemd-analyze");
         Path service = Files.writeString(

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -374,6 +375,7 @@ class WatchRoutesTest {
     }
 
     @Test
+    @Tag("deploy")
     void nginx_passes_events_and_waits_on_at_once() throws IOException {
         serve();
         String node = "127.0.0.1:" + api.port();

@@ -156,7 +156,6 @@ class CleanupSchedulesTest {
     }
 
     @Test
-    @Tag("full")
     void replica_that_restarts_during_the_comparison_is_compared_again() {
         join(EngineType.DISK, 3);
         write(leftovers.get(0), List.of(script.a));
@@ -201,7 +200,6 @@ class CleanupSchedulesTest {
     }
 
     @Test
-    @Tag("full")
     void receiving_replica_is_sent_nothing_and_causes_no_scans() {
         join(EngineType.DISK, 3);
         script.within(5, "the switch is settled", () -> !newcomer.process().isReceiving());

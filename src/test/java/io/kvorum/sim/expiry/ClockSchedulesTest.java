@@ -41,11 +41,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What three nodes a, b and c do when clocks are hours off, on virtual time. */
+@Tag("medium")
 class ClockSchedulesTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long HOURS = 7_200_000;

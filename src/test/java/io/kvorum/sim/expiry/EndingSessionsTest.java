@@ -16,9 +16,11 @@ import io.kvorum.version.Value;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions that nobody reads, in a cluster on virtual time. */
+@Tag("medium")
 class EndingSessionsTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int TTL_SECONDS = 60;

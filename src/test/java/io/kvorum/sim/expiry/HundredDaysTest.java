@@ -11,13 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Three nodes with the default retention serve the same applications for a hundred days. Each day they run for a minute and a half, in
+ * Three nodes serve the same applications for up to a hundred days. Each day they run for a minute and a half, in
  * which every background job comes due, and the rest is skipped.
  */
 class HundredDaysTest {
     private static final int DAY_SECONDS = 86_400;
     private static final int AWAKE_SECONDS = 90;
-    private static final int STEADY_FROM_DAY = 20;
     private static final int EACH_PER_DAY = 4;
     private static final String VALUE = "v".repeat(500);
 
@@ -32,16 +31,30 @@ class HundredDaysTest {
     @ParameterizedTest
     @EnumSource(EngineType.class)
     @Tag("long")
+    void room_and_reads_grow_only_with_the_live_data_for_ten_days(EngineType engine) {
+        requireBoundedGrowth(engine, 10, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(EngineType.class)
+    @Tag("long")
     @Tag("full")
     void room_and_reads_grow_only_with_the_live_data(EngineType engine) {
+        requireBoundedGrowth(engine, 100, 10);
+    }
+
+    private static void requireBoundedGrowth(EngineType engine, int dayCount, int retentionDays) {
+        int steadyFromDay = 2 * retentionDays;
         PurgeScript script = new PurgeScript(
                 engine,
-                "{'tombstones':{'keepSeconds':864000},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
-        List<Day> days =
-                IntStream.range(0, 100).mapToObj(number -> live(script, number)).toList();
+                "{'tombstones':{'keepSeconds':" + retentionDays * DAY_SECONDS
+                        + "},'quorum':{'maxTimeoutMs':30000},'clock':{'maxSkewMs':10000}}");
+        List<Day> days = IntStream.range(0, dayCount)
+                .mapToObj(number -> live(script, number))
+                .toList();
 
-        Day first = days.get(STEADY_FROM_DAY);
-        assertThat(days.subList(STEADY_FROM_DAY, days.size())).allSatisfy(day -> {
+        Day first = days.get(steadyFromDay);
+        assertThat(days.subList(steadyFromDay, days.size())).allSatisfy(day -> {
             long moreKeys = (long) day.liveKeys() - first.liveKeys();
             assertThat(day.liveKeys()).isEqualTo(EACH_PER_DAY * (Math.min(day.number() + 1, 90) + 1));
             assertThat(day.bytes()).isLessThanOrEqualTo(first.bytes() * 11 / 10 + moreKeys * BYTES_PER_KEY);

@@ -87,7 +87,6 @@ class LargeOldFilesTest {
     }
 
     @Test
-    @Tag("full")
     void restarts_of_either_side_during_the_check_let_no_purged_value_return() {
         purgeAfterCopying(EngineType.DISK, 3);
         startOn(script.b, filesOfSecond);

@@ -16,12 +16,14 @@ import io.kvorum.version.WriteId;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Expired values and tombstones give their room back. */
+@Tag("medium")
 class PurgeSchedulesTest {
     private static final String TEN_DAYS = "{'tombstones':{'keepSeconds':864000}}";
     private static final MemorySettings SMALL = new MemorySettings(20_000, 1 << 20, 0, 0, 2_048);

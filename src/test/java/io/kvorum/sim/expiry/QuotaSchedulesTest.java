@@ -9,12 +9,14 @@ import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.QuotaUsage;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Deleted and expired keys give their quota back, long before their tombstones would go otherwise. */
+@Tag("medium")
 class QuotaSchedulesTest {
     private static final int LIMIT = 6_000;
     private static final String JOB = "jobs/" + "k".repeat(400);

@@ -7,9 +7,11 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimSettings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node1 holds a key. Node2 and node3 are empty and a read quorum, and must never answer that the key does not exist. */
+@Tag("medium")
 class EmptyMajoritySchedulesTest {
     private static final JsonObject ALL_FOUNDERS = JsonObject.of("cluster", JsonObject.of("founders", "all"));
 

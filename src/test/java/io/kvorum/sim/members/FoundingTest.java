@@ -11,12 +11,14 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.version.Expiry;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three new nodes found a cluster, and the third one comes later. */
+@Tag("medium")
 class FoundingTest {
     private static final RequestOptions ENDING = RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(3_600_000));
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.sim.cluster.SimBuild;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The node that held the level back is removed. The level rises, and the members refuse its calls before they have its keys. */
+@Tag("medium")
 class LevelSchedulesTest {
     private final MemberScript script = MemberScript.beforeFirstStart(4, new QuorumSpec(3, 1, 3));
     /** Node 1 takes it over from node 4. */

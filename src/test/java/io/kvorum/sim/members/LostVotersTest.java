@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes name {@code cluster confirm} and its price whenever nothing else helps, and never otherwise. */
+@Tag("medium")
 class LostVotersTest {
     private static final String KEY = MemberScript.KEY;
     private static final String CONFIRM = "kvorum cluster confirm";

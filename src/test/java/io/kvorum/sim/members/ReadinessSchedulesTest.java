@@ -13,11 +13,13 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests in the very millisecond in which a node says that it is ready. */
+@Tag("medium")
 class ReadinessSchedulesTest {
     private static final Tuning FRONT_LOOPS = LongStream.range(0, 100)
             .mapToObj(Tuning::draw)

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster keeps siblings, and its operator forgets to say so. */
+@Tag("medium")
 class ConflictsSchedulesTest {
     private final Site site = Site.running(3, 3, ConflictPolicy.SIBLINGS);
 

@@ -7,11 +7,13 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A removed node returns with its files, after the others have deleted and purged keys that it holds. */
+@Tag("medium")
 class RejoinSchedulesTest {
     private Site site;
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.version.ConflictPolicy;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members are removed that never ran, or that only look dead. */
+@Tag("medium")
 class UndoSchedulesTest {
     @ParameterizedTest
     @CsvSource({"1,1,1,true", "1,1,1,false", "3,3,1,false", "3,3,2,true", "3,3,2,false", "3,3,3,false", "3,1,1,true"})

@@ -7,11 +7,13 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A wrong address merges no clusters, while nodes that belong together still find each other. */
+@Tag("medium")
 class WrongAddressSchedulesTest {
     private final Site site = Site.running(3, 3, ConflictPolicy.LWW);
     private final Site other = site.neighbour();

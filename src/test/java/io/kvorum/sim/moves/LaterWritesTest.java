@@ -8,8 +8,10 @@ import io.kvorum.check.History;
 import io.kvorum.check.Seen;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.version.Versioned;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("medium")
 class LaterWritesTest {
     private final MoveScript script = MoveScript.of(3);
     private final History history = script.cluster().history();

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Crashes, cuts and cancels at each stage of a move from the members 1, 2, 3 to 1, 2, 4. Node 1 proposes its lists. */
+@Tag("medium")
 class MoveFaultSchedulesTest {
     /** Long enough for calls to time out, and for the other voters to elect. */
     private static final long OUTAGE_MILLIS = 1_200;

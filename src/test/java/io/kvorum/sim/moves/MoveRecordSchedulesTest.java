@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a move does with the records: which it copies from whom, and which must not be removed or come back. */
+@Tag("medium")
 class MoveRecordSchedulesTest {
     private static final String KEY = "key";
     private static final String ONE_COPY = "{\"quorum\":{\"n\":1}}";

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves without faults: how they begin, and that no request fails meanwhile. */
+@Tag("medium")
 class MoveSchedulesTest {
     @Test
     void one_node_becomes_three_once_all_three_are_there() {

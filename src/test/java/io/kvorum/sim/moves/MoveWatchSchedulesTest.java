@@ -8,11 +8,13 @@ import io.kvorum.sim.watch.SimFollower;
 import io.kvorum.sim.watch.WatchedWrites;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers whose keys go to other replicas. Every event is judged as in the random runs. */
+@Tag("medium")
 class MoveWatchSchedulesTest {
     private static final WatchRequest REQUEST = new WatchRequest("key", false, true, false, null);
 

@@ -7,11 +7,13 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar answers for each node that is not running. The cluster must go on as it does when the port is closed. */
+@Tag("medium")
 class SidecarSchedulesTest {
     private static final long OUTAGE_MILLIS = 2_000;
     private static final int KEYS = 20;

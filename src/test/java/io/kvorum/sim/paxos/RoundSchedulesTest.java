@@ -17,11 +17,13 @@ import io.kvorum.version.Sibling;
 import io.kvorum.version.Versioned;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The orders of events for which the rules of rounds exist, move by move. The replicas are a, b and c; x and y coordinate. */
+@Tag("medium")
 class RoundSchedulesTest {
     private static final long KEEP_MILLIS = SimSettings.SHORT_KEEP_SECONDS * 1_000L;
     /** So long a key that only rounds have touched is kept. */

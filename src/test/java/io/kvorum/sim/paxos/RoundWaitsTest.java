@@ -10,9 +10,11 @@ import io.kvorum.request.Waits;
 import io.kvorum.request.Waits.Cause;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the log of slow requests is told of writes that go by rounds. */
+@Tag("medium")
 class RoundWaitsTest {
     private static final long SLOW_NANOS = 100_000_000;
 

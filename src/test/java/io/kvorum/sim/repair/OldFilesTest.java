@@ -7,9 +7,11 @@ import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.paxos.Script;
 import io.kvorum.version.Versioned;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica starts on the files of an earlier start. */
+@Tag("medium")
 class OldFilesTest {
     /** Nodes have told each other of their starts by then, and have not compared their records yet. */
     private static final long SOON_MILLIS = 2_000;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What anti-entropy and transfers cost, and when a transfer must not resume. Nodes with even numbers keep their records on disk. */
+@Tag("medium")
 class RepairSchedulesTest {
     private static final int PAGES = 15;
     /** A source with its records on disk sends two slices in each page. */

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Following one key involves only its replicas, in clusters that have more members than that. */
+@Tag("medium")
 class KeyWatchSchedulesTest {
     private static final String KEY = "a/key";
 

@@ -25,11 +25,13 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a sick node says of itself, and how long requests wait for it, in simulated time. All requests go to node1. */
+@Tag("medium")
 class SickNodeSchedulesTest {
     private static final String KEY = "a/key";
     private static final long TIMEOUT_MILLIS = 30_000;

@@ -10,9 +10,11 @@ import io.kvorum.sim.watch.WatchedWrites.How;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What followers of a simulated cluster hear while nothing goes wrong. */
+@Tag("medium")
 class WatchEventsTest {
     private final WatchScript script = new WatchScript();
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestInfo;
  * dot is ever minted twice, it takes back from peers what it forgot, goes on, and survives a clean restart as the same
  * actor. The member list is the last that was promised or one written after it, whole.
  */
+@Tag("medium")
 class CrashMatrixTest {
     private static final List<Step> STEPS =
             List.copyOf(EnumSet.complementOf(EnumSet.of(Step.WAIT, Step.LATE_SNAPSHOT, Step.SHUTDOWN)));

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.TestInfo;
  * <p>Salvage starts on every one of them and holds every record of which no byte was hit, becomes another actor, names
  * what it skipped and keeps the damaged file.
  */
+@Tag("medium")
 class DamageMatrixTest {
     private static final List<Directory> DIRECTORIES =
             List.of(Directory.ofKilled(), Directory.ofClosed(), Directory.ofClosedWithoutSnapshot());

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestInfo;
  * what was acknowledged and no more, and there is no clean shutdown. Killed and started again, and after a power loss, it
  * is held to what {@link CrashMatrixTest} says; a start on the cache must not trust it.
  */
+@Tag("medium")
 class FsyncMatrixTest {
     private static final List<Step> STEPS =
             List.copyOf(EnumSet.complementOf(EnumSet.of(Step.WAIT, Step.LATE_SNAPSHOT, Step.POWER, Step.SHUTDOWN)));

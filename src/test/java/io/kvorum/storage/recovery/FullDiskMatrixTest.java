@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestInfo;
  * nor after a power loss. What was acknowledged stays. The store goes on by itself when there is room again, unless the
  * disk became full during a start, which is then refused and succeeds later.
  */
+@Tag("medium")
 class FullDiskMatrixTest {
     private static final List<Step> STEPS =
             List.copyOf(EnumSet.complementOf(EnumSet.of(Step.WAIT, Step.LATE_SNAPSHOT)));

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("medium")
 class KeyIndexTest {
     private static final byte[] FIRST = {};
 

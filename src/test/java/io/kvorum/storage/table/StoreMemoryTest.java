@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that replace one another leave gaps, and other records move into them. */
+@Tag("medium")
 class StoreMemoryTest {
     private static final int KEYS = 3_000;
     /** What the gaps of a small store may take, the slab that takes records, and the one that they move from. */

@@ -72,6 +72,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("medium")
 class KvorumCacheIT {
     private static final String PACKAGE = KvorumCacheIT.class.getPackageName();
     private static final CacheSerializer SERIALIZER =

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /** The cache entries that released starters wrote. They name the classes of their keys, so the nested classes here keep their names. */
+@Tag("medium")
 class ReleasedCacheIT {
     /** Each has the value "value" and its index. */
     private static final List<Object> KEYS = List.of(

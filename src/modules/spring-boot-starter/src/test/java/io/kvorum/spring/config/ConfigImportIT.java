@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("medium")
 class ConfigImportIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.session.SaveMode;
 import reactor.core.publisher.Mono;
 
+@Tag("medium")
 class KvorumSessionRepositoryIT {
     private static KvorumNode node;
     private static Kvorum kv;

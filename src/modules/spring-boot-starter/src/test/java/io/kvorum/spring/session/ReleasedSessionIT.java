@@ -8,9 +8,11 @@ import io.kvorum.spring.ReleasedEntries;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A session that the starter 0.5.0 encrypted, after a change of its id. */
+@Tag("medium")
 class ReleasedSessionIT {
     private static final String NEW_SECRET = "n".repeat(32);
 

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.util.unit.DataSize;
 
+@Tag("medium")
 class SessionEncryptionIT {
     private static final String OLD = "o".repeat(32);
     private static final String NEW = "n".repeat(32);

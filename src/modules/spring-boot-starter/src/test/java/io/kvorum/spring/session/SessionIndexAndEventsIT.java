@@ -18,12 +18,14 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.util.unit.DataSize;
 
+@Tag("medium")
 class SessionIndexAndEventsIT {
     private static KvorumNode node;
     private static Kvorum kv;

@@ -14,9 +14,11 @@ import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** ShedLock's own suite for providers, and what it leaves out. */
+@Tag("medium")
 class KvorumLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest {
     private static KvorumNode node;
     private static Kvorum kv;
