@@ -1,7 +1,7 @@
-"""The client of the Kvorum key-value store: Kvorum blocks, and AsyncKvorum is for asyncio. See develop/python.md in the manual."""
+"""The client of the Kvorum key-value store. Kvorum blocks, and AsyncKvorum is for asyncio."""
 
-from ._blocking import FencedLock, Kvorum, Watch
-from ._client import DELETE, AsyncKvorum
+from ._asyncio import AsyncKvorum
+from ._blocking import Kvorum
 from ._errors import (
     ConditionFailedError,
     KvorumError,
@@ -11,13 +11,34 @@ from ._errors import (
     UnavailableError,
     UnknownOutcomeError,
 )
-from ._lock import AsyncFencedLock
+from ._events import WatchEvent
+from ._lock import AsyncFencedLock, FencedLock, LockOptions
 from ._mirror import Mirror, MirrorStatus
-from ._operations import Entry, Operation, Outcome
-from ._watch import AsyncWatch, WatchEvent
+from ._operations import Operation, Outcome
+from ._update import DELETE
+from ._values import Entry
+from ._watch import AsyncWatch, Watch
 
 __all__ = [
-    "DELETE", "AsyncFencedLock", "AsyncKvorum", "AsyncWatch", "ConditionFailedError", "Entry", "FencedLock", "Kvorum", "KvorumError",
-    "LockHeldError", "Mirror", "MirrorStatus", "Operation", "Outcome", "RejectedError", "SiblingsError", "UnavailableError",
-    "UnknownOutcomeError", "Watch", "WatchEvent",
+    "DELETE",
+    "AsyncFencedLock",
+    "AsyncKvorum",
+    "AsyncWatch",
+    "ConditionFailedError",
+    "Entry",
+    "FencedLock",
+    "Kvorum",
+    "KvorumError",
+    "LockHeldError",
+    "LockOptions",
+    "Mirror",
+    "MirrorStatus",
+    "Operation",
+    "Outcome",
+    "RejectedError",
+    "SiblingsError",
+    "UnavailableError",
+    "UnknownOutcomeError",
+    "Watch",
+    "WatchEvent",
 ]

@@ -1,326 +1,511 @@
-"""The blocking client: an AsyncKvorum on a daemon thread, which also renews leases and feeds mirrors while the application works."""
+"""The blocking client."""
 
-from __future__ import annotations
-
-import asyncio
-import functools
-import os
-import queue
-import selectors
+import inspect
 import ssl
-import threading
 import weakref
-from collections.abc import Callable, Coroutine, Iterable, Iterator
-from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
-from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypedDict, TypeVar
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future
+from datetime import datetime
+from typing import Any
 
-from ._client import AsyncKvorum
-from ._credentials import File
-from ._errors import KvorumError, LockHeldError, RejectedError, closed
-from ._lock import AsyncFencedLock, LockOptions
-from ._mirror import Mirror, MirrorOptions
-from ._operations import Entry, ExpiryOptions, Operation, Outcome, entry_of
+from typing_extensions import Self, Unpack
+
+from ._bulk import Listing, run_batch
+from ._deadline import DEFAULT_TIMEOUT
+from ._errors import ConditionFailedError, LockHeldError
+from ._lease import Lease
+from ._lock import FencedLock
+from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
+from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
+from ._session import Session
+from ._sessions import Sessions
+from ._settings import File, Settings
 from ._time import Duration
-from ._watch import AsyncWatch, WatchEvent, WatchOptions
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
-P = ParamSpec("P")
-T = TypeVar("T")
-
-
-class _DaemonThreads(ThreadPoolExecutor):
-    """Runs name lookups and listeners. The standard pool refuses work once the main thread has ended, while others may still call."""
-
-    def submit(self, work: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
-        def run() -> None:
-            try:
-                result.set_result(work(*args, **kwargs))
-            except BaseException as failure:
-                result.set_exception(failure)
-
-        result: Future[T] = Future()
-        result.set_running_or_notify_cancel()
-        threading.Thread(target=run, name="kvorum-worker", daemon=True).start()
-        return result
-
-
-class _Runner:
-    """The client of one process, and its thread, which starts with the first call."""
-
-    def __init__(self, owner: Kvorum, client: AsyncKvorum) -> None:
-        self.client, self.process = client, os.getpid()
-        self._mutex = threading.RLock()
-        self._loop: asyncio.AbstractEventLoop | None = None
-        self._thread = threading.Thread(target=self._serve, name="kvorum", daemon=True)
-        self._closed = False
-        # The application's own exit handlers may still use the client.
-        weakref.finalize(owner, self._stop).atexit = False
-
-    def submit(self, work: Coroutine[Any, Any, T]) -> Future[T]:
-        if self.process != os.getpid():
-            work.close()
-            raise RejectedError("This object belongs to the parent process. Open it after the fork", {"code": "closed"})
-        with self._mutex:
-            if self._closed:
-                work.close()
-                raise closed()
-            if not self._loop:
-                # A forked child would share an epoll instance with its parent.
-                self._loop = asyncio.SelectorEventLoop(getattr(selectors, "PollSelector", selectors.SelectSelector)())
-                self._loop.set_default_executor(_DaemonThreads())
-                self._thread.start()
-            return asyncio.run_coroutine_threadsafe(work, self._loop)
-
-    def run(self, work: Coroutine[Any, Any, T]) -> T:
-        running = self.submit(work)
-        try:
-            return running.result()
-        except CancelledError:
-            raise closed() from None
-        finally:
-            running.cancel()
-
-    def _serve(self) -> None:
-        assert self._loop
-        self._loop.run_forever()
-        self._loop.run_until_complete(self._shut_down())
-        self._loop.close()
-
-    async def _shut_down(self) -> None:
-        await self.client.close()
-        # Other threads' calls now fail at their next step, unless they wait for the application.
-        while waiting := asyncio.all_tasks() - {asyncio.current_task()}:
-            for task in (await asyncio.wait(waiting, timeout=1))[1]:
-                task.cancel()
-        await asyncio.get_running_loop().shutdown_asyncgens()
-
-    def _stop(self) -> None:
-        """Does not wait, because the garbage collector can call this on the client's own thread."""
-        if self.process != os.getpid():
-            return
-        with self._mutex:
-            if self._loop and not self._closed:
-                # The detour lets the calls that were submitted before take their first step.
-                self._loop.call_soon_threadsafe(self._loop.call_soon, self._loop.stop)
-            self._closed = True
-
-    def close(self) -> None:
-        self._stop()
-        if self._loop:
-            self._thread.join()
-
-
-class FencedLock:
-    """An acquired lock, whose lease is renewed until it is closed or lost. `token` is greater than that of every earlier holder."""
-
-    def __init__(self, client: Kvorum, lock: AsyncFencedLock) -> None:
-        self.name, self.token = lock.name, lock.token
-        self._client, self._runner, self._lock = client, client._runner(), lock
-        self._lost: Future[str] = Future()
-        self._lost.set_running_or_notify_cancel()
-        # The application's callbacks may block, so they must not run on the client's thread.
-        lock._lost.add_done_callback(lambda lost: _DaemonThreads().submit(self._lost.set_result, lost.result()))
-
-    def is_held(self) -> bool:
-        """Whether the lease is still valid, by the clock alone. Once false, it stays false."""
-        return self._lock.is_held()
-
-    def lost(self) -> Future[str]:
-        """Completes with the reason when the lock is lost, and never after close()."""
-        return self._lost
-
-    def close(self) -> None:
-        """Releases the lock. A failure is only logged, and the lock then expires."""
-        with suppress(KvorumError):
-            self._runner.run(self._lock.close())
-
-    def close_now(self) -> None:
-        """Like close(), but ignores at_least, so that another process can retry a failed job."""
-        with suppress(KvorumError):
-            self._runner.run(self._lock.close_now())
-
-    def __enter__(self) -> FencedLock:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
-
-
-class Watch:
-    """The events of a watch that has begun. Leaving a `for` or `with` closes it, and so may any thread."""
-
-    def __init__(self, client: Kvorum, watch: AsyncWatch) -> None:
-        self._client, self._runner, self._watch = client, client._runner(), watch
-
-    def __next__(self) -> WatchEvent:
-        async def step() -> WatchEvent | None:
-            return await anext(self._watch, None)
-
-        is_over = self._runner._closed and self._runner.process == os.getpid()
-        if is_over or not (event := self._runner.run(step())):
-            raise StopIteration
-        return event
-
-    def __iter__(self) -> Iterator[WatchEvent]:
-        with self:
-            while event := next(self, None):
-                yield event
-
-    def close(self) -> None:
-        # This must not wait, because the garbage collector can close an iterator on the client's own thread.
-        with suppress(KvorumError):
-            self._runner.submit(self._watch.__aexit__())
-
-    def __enter__(self) -> Watch:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
-
-
-def _blocking(method: Callable[Concatenate[AsyncKvorum, P], Coroutine[Any, Any, T]]) -> Callable[Concatenate[Kvorum, P], T]:
-    @functools.wraps(method)
-    def call(self: Kvorum, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        runner = self._runner()
-        return runner.run(method(runner.client, *args, **kwargs))
-
-    return call
-
-
-class Settings(TypedDict, total=False):
-    timeout: Duration
-    connect_timeout: Duration
-    token: str | Callable[[], str] | None
-    token_file: File | None
-    authorities: File | None
-    certificate: File | tuple[File, File] | None
-    ssl_context: ssl.SSLContext | None
-    connections: int
-    wait_queue: int
-    retry_writes: bool
-    max_answer_bytes: int
+from ._update import Update
+from ._values import Entry
+from ._watch import EventQueue, Watch
 
 
 class Kvorum:
-    """A client of a Kvorum cluster, which all threads can share, and which also works after a fork. It connects lazily.
+    """A client of a Kvorum cluster. Threads can share it, and it also works after a fork.
 
-    A str is stored as text, bytes as bytes, and any other value as JSON. Durations are seconds or timedeltas. A client that is
-    garbage-collected is closed, so its locks, watches and mirrors refer to it.
+    A str is stored as text, bytes as bytes, and any other value as JSON. Durations are seconds or
+    timedeltas. The client connects lazily, and is closed when it is garbage-collected.
+
+    Args:
+        endpoints: The nodes, such as "kv1:8080,kv2:8080". By default localhost:8080.
+        timeout: The deadline of a call, including failover. Unless it is set, it restarts while
+            the call waits behind others that are being served.
+        connect_timeout: The deadline of a connection.
+        token: A token, or a function that is asked for it in the background once a second.
+        token_file: A file that is read likewise.
+        authorities: A PEM file of trusted CAs, instead of the system's.
+        certificate: A PEM file with the client certificate and its key, or two files.
+        ssl_context: An alternative to `authorities` and `certificate`.
+        connections: How many requests are sent at once.
+        wait_queue: How many further calls may wait.
+        retry_writes: Whether to repeat writes of unknown outcome.
+        max_answer_bytes: The size limit of a response or an event.
     """
 
-    def __init__(self, *endpoints: str | Iterable[str], **settings: Unpack[Settings]) -> None:
-        client = AsyncKvorum(*endpoints, **settings)
-        # A forked child cannot resolve the arguments again: an iterator is spent by then, and the working directory may be another.
-        self._urls = [endpoint.url for endpoint in client._transport.endpoints]
-        self._settings: Settings = {**settings, "token_file": client._transport.token.file, "ssl_context": client._transport.tls,
-                                    "authorities": None, "certificate": None}
-        # A child keeps its parent's runner, because collecting that could shut down the sockets that they share.
-        self._runners = {os.getpid(): _Runner(self, client)}
+    def __init__(
+        self,
+        *endpoints: str | Iterable[str],
+        timeout: Duration = DEFAULT_TIMEOUT,
+        connect_timeout: Duration = 1,
+        token: str | Callable[[], str] | None = None,
+        token_file: File | None = None,
+        authorities: File | None = None,
+        certificate: File | tuple[File, File] | None = None,
+        ssl_context: ssl.SSLContext | None = None,
+        connections: int = 32,
+        wait_queue: int = 10_000,
+        retry_writes: bool = True,
+        max_answer_bytes: int = 128 << 20,
+    ) -> None:
+        self._settings = Settings(
+            endpoints,
+            timeout=timeout,
+            connect_timeout=connect_timeout,
+            token=token,
+            token_file=token_file,
+            authorities=authorities,
+            certificate=certificate,
+            ssl_context=ssl_context,
+            connections=connections,
+            wait_queue=wait_queue,
+            retry_writes=retry_writes,
+            max_answer_bytes=max_answer_bytes,
+        )
+        if inspect.iscoroutinefunction(token):
+            raise TypeError(
+                "Kvorum cannot await a token. Pass a plain function, or use AsyncKvorum"
+            )
+        self._sessions = Sessions(self._settings)
+        finalizer = weakref.finalize(self, self._sessions.discard)
+        # The application's own exit handlers may still use the client.
+        finalizer.atexit = False
 
-    get = _blocking(AsyncKvorum.get)
-    get_entry = _blocking(AsyncKvorum.get_entry)
-    put = _blocking(AsyncKvorum.put)
-    put_if_absent = _blocking(AsyncKvorum.put_if_absent)
-    replace = _blocking(AsyncKvorum.replace)
-    remove = _blocking(AsyncKvorum.remove)
-    delete = _blocking(AsyncKvorum.delete)
-    expire = _blocking(AsyncKvorum.expire)
-    add = _blocking(AsyncKvorum.add)
-    take = _blocking(AsyncKvorum.take)
+    def get(
+        self,
+        key: str,
+        default: Any = None,
+        *,
+        r: Quorum | None = None,
+        linearizable: bool = False,
+        timeout: Duration | None = None,
+    ) -> Any:
+        """Returns the key's value, or `default` if it has none."""
+        entry = self._call(Operation.get(key, r=r, linearizable=linearizable), timeout)
+        return entry.value if entry else default
 
-    def _runner(self) -> _Runner:
-        process = os.getpid()
-        return self._runners.get(process) or self._runners.setdefault(process, _Runner(self, AsyncKvorum(self._urls, **self._settings)))
+    def get_entry(
+        self,
+        key: str,
+        *,
+        r: Quorum | None = None,
+        linearizable: bool = False,
+        timeout: Duration | None = None,
+    ) -> Entry | None:
+        """Returns the key's value with its ETag and expiry, or None."""
+        return self._call(Operation.get(key, r=r, linearizable=linearizable), timeout)
 
-    def batch(self, operations: Iterable[Operation], *, timeout: Duration | None = None) -> list[Outcome]:
-        """Runs any number of operations, and returns their outcomes in order. It is no transaction, and the timeout is for each part."""
-        runner = self._runner()
-        # A generator may block or call the client, so it runs on this thread.
-        return runner.run(runner.client.batch(list(operations), timeout=timeout))
+    def put(
+        self,
+        key: str,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> Entry:
+        """Writes a value. It never expires unless `ttl`, `expires` or `keep_ttl` is set.
 
-    def update(self, key: str, change: Callable[[Any], Any], default: Any = None, *, timeout: Duration | None = None,
-               **options: Unpack[ExpiryOptions]) -> Any:
-        """Changes a value atomically, and returns the new one. It keeps its expiry unless the options set one.
-
-        `change` gets the value, or `default` if there is none, and returns the new value or DELETE. It runs on the calling thread,
-        possibly several times.
+        Raises ConditionFailedError if `if_match`, `if_absent` or `if_present` is not met.
         """
-        def on_calling_thread(value: Any) -> asyncio.Future[Any]:
-            changed: Future[Any] = Future()
-            changed.set_running_or_notify_cancel()
-            jobs.put((value, changed))
-            return asyncio.wrap_future(changed)
+        operation = Operation.put(
+            key,
+            value,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        entry = self._call(operation, timeout)
+        assert entry
+        return entry
 
-        runner = self._runner()
-        jobs: queue.SimpleQueue[tuple[Any, Future[Any]] | None] = queue.SimpleQueue()
-        running = runner.submit(runner.client.update(key, on_calling_thread, default, timeout=timeout, **options))
-        running.add_done_callback(lambda _: jobs.put(None))
-        try:
-            while job := jobs.get():
-                job[1].set_result(change(job[0]))
-            if running.cancelled():
-                raise closed()
-            return running.result()
-        finally:
-            running.cancel()
+    def put_if_absent(
+        self,
+        key: str,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> bool:
+        """Writes only if the key has no value, and returns whether it did."""
+        operation = Operation.put(
+            key,
+            value,
+            if_absent=True,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        return self._call_conditional(operation, timeout)
 
-    def _list(self, prefix: str, after: str | None, values: bool, timeout: Duration | None) -> Iterator[Entry]:
-        while True:
-            runner = self._runner()
-            page = runner.run(runner.client._page(prefix, after, values, timeout))
-            yield from map(entry_of, page["keys"])
-            if not (after := page.get("next")):
-                return
+    def replace(
+        self,
+        key: str,
+        etag: str | None,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> bool:
+        """Writes only if the value still has this ETag, and returns whether it did."""
+        operation = Operation.put(
+            key,
+            value,
+            if_match=etag,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        return self._call_conditional(operation, timeout)
 
-    def entries(self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None) -> Iterator[Entry]:
-        """The entries with this prefix in UTF-8 byte order, fetched page by page. The timeout is for each page."""
-        return self._list(prefix, after, True, timeout)
+    def remove(self, key: str, etag: str | None, *, timeout: Duration | None = None) -> bool:
+        """Deletes only if the value still has this ETag, and returns whether it did."""
+        return self._call_conditional(Operation.delete(key, if_match=etag), timeout)
 
-    def keys(self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None) -> Iterator[str]:
+    def delete(
+        self,
+        key: str,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> None:
+        """Deletes a key. Deleting a missing key succeeds."""
+        operation = Operation.delete(
+            key,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            w=w,
+            **ignored,
+        )
+        self._call(operation, timeout)
+
+    def expire(
+        self,
+        key: str,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByExpire],
+    ) -> bool:
+        """Sets the expiry to `ttl` or `expires`, or removes it if there is neither.
+
+        Returns False if the key has no value.
+        """
+        operation = Operation.expire(
+            key,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            w=w,
+            **ignored,
+        )
+        return self._call(operation, timeout) is not None
+
+    def add(
+        self,
+        key: str,
+        amount: int = 1,
+        *,
+        min: int | None = None,
+        max: int | None = None,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> int:
+        """Adds atomically, and returns the sum. A missing key counts as 0.
+
+        Raises ConditionFailedError if the sum would be beyond `min` or `max`.
+        """
+        operation = Operation.add(key, amount, min=min, max=max, ttl=ttl, expires=expires, w=w)
+        entry = self._call(operation, timeout)
+        assert entry
+        return int(entry.value)
+
+    def take(
+        self,
+        key: str,
+        default: Any = None,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> Any:
+        """Deletes a key and returns its value, which only one caller gets. Others get `default`."""
+        operation = Operation.take(
+            key,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            w=w,
+            **ignored,
+        )
+        entry = self._call(operation, timeout)
+        return entry.value if entry else default
+
+    def update(
+        self,
+        key: str,
+        change: Callable[[Any], Any],
+        default: Any = None,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> Any:
+        """Changes a value atomically, and returns the new one. It keeps its expiry by default.
+
+        `change` gets the value, or `default` if there is none, and returns the new value or DELETE.
+        It runs on the calling thread, possibly several times.
+        """
+        update = Update(
+            self._session(), key, change, default, ttl=ttl, expires=expires, w=w, timeout=timeout
+        )
+        return self._sessions.run(lambda _: update.run())
+
+    def batch(
+        self, operations: Iterable[Operation], *, timeout: Duration | None = None
+    ) -> list[Outcome]:
+        """Runs any number of operations, and returns their outcomes in order.
+
+        It is not a transaction. It is sent in parts, and the timeout is for each part.
+        """
+        seconds = self._settings.resolve_timeout(timeout)
+        return self._sessions.run(run_batch, list(operations), seconds)
+
+    def entries(
+        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+    ) -> Iterator[Entry]:
+        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page."""
+        return self._list(prefix, after=after, values=True, timeout=timeout)
+
+    def keys(
+        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+    ) -> Iterator[str]:
         """Like entries(), without the values."""
-        return (entry.key for entry in self._list(prefix, after, False, timeout))
+        entries = self._list(prefix, after=after, values=False, timeout=timeout)
+        return (entry.key for entry in entries)
 
-    def watch(self, prefix: str = "", *, timeout: Duration | None = None, **options: Unpack[WatchOptions]) -> Watch:
-        """The changes of the keys with this prefix. Returns once the watch has begun, so it reports all later changes."""
-        runner = self._runner()
-        return Watch(self, runner.run(runner.client.watch(prefix, timeout=timeout, **options).__aenter__()))
+    def watch(
+        self,
+        prefix: str = "",
+        *,
+        exact: bool = False,
+        state: bool = False,
+        values: bool = True,
+        since: str | None = None,
+        all_events: bool = False,
+        timeout: Duration | None = None,
+    ) -> Watch:
+        """Watches the keys with this prefix. It reports every change after this call's return.
 
-    def mirror(self, prefix: str = "", *, timeout: Duration | None = None, **options: Unpack[MirrorOptions]) -> Mirror:
-        """A local copy of the keys with this prefix. Returns once it is complete. Listeners run one at a time, and may block."""
-        runner = self._runner()
-        if on_change := options.get("on_change"):
-            options["on_change"] = lambda key, entry: asyncio.to_thread(on_change, key, entry)
-        if on_status := options.get("on_status"):
-            options["on_status"] = lambda status: asyncio.to_thread(on_status, status)
-        mirror = runner.run(runner.client.mirror(prefix, timeout=timeout, **options).__aenter__())
-        mirror._client = self
-        return mirror
+        Args:
+            exact: Watch one key instead of a prefix.
+            state: Begin with the existing keys.
+            values: Include the values.
+            since: Resume after the event with this id.
+            all_events: Also yield each `synced` and `stale`.
+        """
+        seconds = self._settings.resolve_timeout(timeout)
+        queue = EventQueue(
+            self._session(),
+            prefix,
+            exact=exact,
+            state=state,
+            values=values,
+            since=since,
+            all_events=all_events,
+        )
+        self._sessions.run(lambda _: queue.open(seconds))
+        return Watch(queue, client=self)
 
-    def lock(self, name: str, **options: Unpack[LockOptions]) -> FencedLock:
-        """Acquires the lock in the key lock:NAME. Raises LockHeldError if it is still held after `max_wait`."""
-        async def acquire() -> FencedLock:
-            return FencedLock(self, await runner.client.lock(name, **options))
+    def mirror(
+        self,
+        prefix: str = "",
+        *,
+        on_change: Callable[[str, Entry | None], object] | None = None,
+        on_status: Callable[[MirrorStatus], object] | None = None,
+        max_bytes: int = 256 << 20,
+        timeout: Duration | None = None,
+    ) -> Mirror:
+        """Keeps a local copy of the keys with this prefix, and returns it once it is complete.
 
-        runner = self._runner()
-        return runner.run(acquire())
+        The listeners run one at a time on the mirror's thread, and may block.
+        """
+        options = MirrorOptions(
+            prefix=prefix,
+            on_change=on_change,
+            on_status=on_status,
+            max_bytes=max_bytes,
+            timeout=self._settings.resolve_timeout(timeout),
+        )
+        state = MirrorState(self._session(), options, client=self)
+        self._sessions.run(lambda _: state.open())
+        return Mirror(state, current_session=self._session)
 
-    def try_lock(self, name: str, **options: Unpack[LockOptions]) -> FencedLock | None:
+    def lock(
+        self,
+        name: str,
+        *,
+        max_wait: Duration | None = None,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> FencedLock:
+        """Acquires the lock in the key lock:NAME, and renews it in the background.
+
+        Args:
+            max_wait: When to raise LockHeldError. By default 10 seconds, or 0 with `at_least`.
+            lease: How long the lock stays valid without a renewal.
+            margin: How much longer others wait for a lock that was not released.
+            at_least: How long the lock stays taken even if it is released earlier.
+            holder: The description that others see. By default, the process and the host.
+        """
+        return self._acquire(
+            name,
+            max_wait=max_wait,
+            lease=lease,
+            margin=margin,
+            at_least=at_least,
+            holder=holder,
+            may_be_dropped=False,
+        )
+
+    def try_lock(
+        self,
+        name: str,
+        *,
+        max_wait: Duration | None = 0,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> FencedLock | None:
         """Like lock(), but returns None if the lock is held, and by default does not wait."""
-        options.setdefault("max_wait", 0)
         try:
-            return self.lock(name, **options)
+            # `if kv.try_lock(name):` drops the object, but means to keep the lock.
+            return self._acquire(
+                name,
+                max_wait=max_wait,
+                lease=lease,
+                margin=margin,
+                at_least=at_least,
+                holder=holder,
+                may_be_dropped=True,
+            )
         except LockHeldError:
             return None
 
     def close(self) -> None:
-        """Waits for the calls in flight, and ends all watches and mirrors, and the thread. Open locks are lost, and expire."""
-        self._runner().close()
+        """Waits for the calls in flight, and ends all watches and mirrors. Open locks expire."""
+        self._sessions.close()
 
-    def __enter__(self) -> Kvorum:
+    def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
+
+    def _session(self) -> Session:
+        return self._sessions.current()
+
+    def _call(self, operation: Operation, timeout: Duration | None) -> Entry | None:
+        return self._sessions.run(Session.call, operation, self._settings.resolve_timeout(timeout))
+
+    def _call_conditional(self, operation: Operation, timeout: Duration | None) -> bool:
+        try:
+            self._call(operation, timeout)
+        except ConditionFailedError:
+            return False
+        return True
+
+    def _list(
+        self, prefix: str, *, after: str | None, values: bool, timeout: Duration | None
+    ) -> Iterator[Entry]:
+        seconds = self._settings.resolve_timeout(timeout)
+        listing = Listing(prefix, after=after, values=values, timeout=seconds)
+        while listing.has_more:
+            yield from self._sessions.run(listing.next_page)
+
+    def _acquire(self, name: str, *, may_be_dropped: bool, **options: Any) -> FencedLock:
+        lost: Future[str] = Future()
+        lost.set_running_or_notify_cancel()
+        lease = Lease(self._session(), name, on_lost=lost.set_result, **options)
+        try:
+            self._sessions.run(lambda _: lease.acquire())
+            lock = FencedLock(lease, lost, self._sessions, client=self)
+            # No handler covers the instant between this method and the start of a `with` block.
+            if not may_be_dropped:
+                lease.tie_to(lock)
+        except BaseException as error:
+            lease.waive_minimum_hold()
+            self._sessions.run(lease.abandon, error)
+            raise
+        return lock

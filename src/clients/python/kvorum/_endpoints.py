@@ -3,57 +3,110 @@
 import math
 import re
 from collections.abc import Iterable
+from enum import IntEnum
+from urllib.parse import urlsplit
 
 from ._time import now
 
-_ADDRESS = re.compile(r"(https?://)?(\[[0-9a-f:.]+]|[a-z0-9_][a-z0-9_.-]*)(?::(\d{1,5}))?(/[\w./~%-]*)?", re.IGNORECASE | re.ASCII)
+_ADDRESS = re.compile(
+    r"(?P<scheme>https?://)?"
+    r"(?P<host>\[[0-9a-f:.]+]|[a-z0-9_][a-z0-9_.-]*)"
+    r"(:(?P<port>\d{1,5}))?"
+    r"(?P<path>/[\w./~%-]*)?",
+    re.IGNORECASE | re.ASCII,
+)
+
+# Nodes need about this many seconds to route around an unresponsive peer.
+_MIN_RESPONSE_TIME = 0.2
+_FIRST_BACKOFF = 0.5
+_LONGEST_BACKOFF = 30
+_BACKOFF_RESET = 5
+
+
+class Health(IntEnum):
+    """Lower is better."""
+
+    HEALTHY = 0
+    AVOIDED = 1
+    SICK = 2
+    UNRESPONSIVE = 3
 
 
 class Endpoint:
+    """Threads share it without a lock, because a lost update only delays a failover."""
+
     def __init__(self, url: str) -> None:
+        parts = urlsplit(url)
         self.url = url
-        self.silent = False
-        self.says_sick = False
-        self.heard_at = self.probed_at = self.refused_at = self._avoided_until = -math.inf
-        self.probing = False
-        self._strikes = 0
-        self._usual = 0.0
+        self.uses_tls = parts.scheme == "https"
+        self.host = parts.hostname or ""
+        self.port = parts.port or (443 if self.uses_tls else 80)
+        self.authority = parts.netloc
+        self.base_path = parts.path
 
-    def rank(self) -> int:
-        """0 if it is healthy, and higher the worse it is."""
-        return 3 if self.silent else 2 if self.says_sick else 1 if now() < self._avoided_until else 0
+        self.is_unresponsive = False
+        self.is_sick = False
+        self.heard_at = -math.inf
+        self.overloaded_at = -math.inf
+        self.probed_at = -math.inf
+        self.probing_until = -math.inf
+        self._avoided_until = -math.inf
+        self._backoff = _FIRST_BACKOFF
+        self._average_latency = 0.0
 
-    def patience(self) -> float:
-        """The seconds within which it should answer. Nodes need about 0.2 to route around an unresponsive peer."""
-        return max(0.2, 4 * self._usual)
+    def health(self) -> Health:
+        if self.is_unresponsive:
+            return Health.UNRESPONSIVE
+        if self.is_sick:
+            return Health.SICK
+        return Health.AVOIDED if now() < self._avoided_until else Health.HEALTHY
 
-    def heard(self) -> None:
-        self.heard_at, self.silent = now(), False
+    def response_time(self) -> float:
+        """The seconds within which the node should respond."""
+        return max(_MIN_RESPONSE_TIME, 4 * self._average_latency)
 
-    def served(self, took: float) -> None:
+    def record_data(self) -> None:
+        self.heard_at = now()
+        self.is_unresponsive = False
+
+    def record_latency(self, seconds: float) -> None:
         # The sample is capped, so that one stall does not make long waits seem normal.
-        self._usual += (min(took, 2 * self.patience()) - self._usual) / 8
+        sample = min(seconds, 2 * self.response_time())
+        self._average_latency += (sample - self._average_latency) / 8
 
     def avoid(self) -> None:
-        """A node can pass probes while it fails calls, so the time doubles if it fails again soon."""
-        if now() >= self._avoided_until:
-            self._strikes = min(self._strikes + 1, 6) if now() < self._avoided_until + 5 else 0
-            self._avoided_until = now() + min(30, 0.5 * (1 << self._strikes))
+        """A node can pass probes while it fails calls, so the time doubles if it fails again."""
+        if now() < self._avoided_until:
+            return
+        if now() < self._avoided_until + _BACKOFF_RESET:
+            self._backoff = min(2 * self._backoff, _LONGEST_BACKOFF)
+        else:
+            self._backoff = _FIRST_BACKOFF
+        self._avoided_until = now() + self._backoff
 
 
-def best(endpoints: Iterable[Endpoint]) -> Endpoint:
-    """The first of the healthiest."""
-    return min(endpoints, key=Endpoint.rank)
+def healthiest(endpoints: Iterable[Endpoint]) -> Endpoint:
+    """Among equals, the first."""
+    return min(endpoints, key=Endpoint.health)
 
 
-def parse(given: Iterable[str | Iterable[str]], tls: bool) -> list[Endpoint]:
-    texts = [text for group in given for text in ([group] if isinstance(group, str) else group)]
+def parse_urls(endpoints: Iterable[str | Iterable[str]], *, default_scheme: str) -> list[str]:
+    texts: list[str] = []
+    for group in endpoints:
+        if not isinstance(group, Iterable):
+            raise TypeError(f"An endpoint must be a str such as 'localhost:8080', got {group!r}")
+        texts.extend([group] if isinstance(group, str) else group)
+    joined = ",".join(texts).strip(", \n")
+
     urls = []
-    for text in re.split(r"[\s,]+", ",".join(texts).strip(", \n")):
+    for text in re.split(r"[\s,]+", joined):
         address = _ADDRESS.fullmatch(text)
-        if not address or not 0 < int(address[3] or 80) < 65536:
+        if not address or not 0 < int(address["port"] or 80) < 65536:
             # People put passwords and tokens into URLs.
-            shown = "one with a password or a query" if re.search("[@?#]", "".join(texts)) else repr(text)
-            raise ValueError(f"An endpoint must look like localhost:8080 or https://localhost:8080, got {shown}")
-        urls.append(("" if address[1] else "https://" if tls else "http://") + text.rstrip("/"))
-    return [Endpoint(url) for url in dict.fromkeys(urls)]
+            shown = "one with a password or a query" if re.search("[@?#]", joined) else repr(text)
+            raise ValueError(
+                f"An endpoint must look like localhost:8080 or https://localhost:8080, got {shown}"
+            )
+        url = text if address["scheme"] else f"{default_scheme}://{text}"
+        urls.append(url.rstrip("/"))
+    return list(dict.fromkeys(urls))

@@ -1,11 +1,16 @@
 """The errors, and which response becomes which."""
 
+import json
+from contextlib import suppress
 from datetime import datetime
 from typing import Any
 
-from ._time import moment
+from ._time import parse_time
 
 Json = dict[str, Any]
+
+# What reading a document raises if it is no JSON, or has another shape than expected.
+MALFORMED = (ValueError, LookupError, TypeError, AttributeError, RecursionError)
 
 
 class KvorumError(Exception):
@@ -38,7 +43,7 @@ class ConditionFailedError(KvorumError):
         super().__init__(detail, problem)
         self.etag: str | None = self.problem.get("etag")
         self.value: int | None = self.problem.get("value")
-        self.expires: datetime | None = moment(self.problem.get("expires"))
+        self.expires: datetime | None = parse_time(self.problem.get("expires"))
 
 
 class LockHeldError(KvorumError):
@@ -59,32 +64,61 @@ class UnknownOutcomeError(KvorumError):
     _default_code = "outcome_unknown"
 
 
+Result = Json | KvorumError
+
+
 def is_problem(document: object) -> bool:
-    """Whether a node wrote this document. The errors of API gateways have members such as "code" too."""
-    return isinstance(document, dict) and str(document.get("type")).startswith("urn:kvorum:problem:")
+    """Whether a node wrote this error. Those of API gateways have members such as "code" too."""
+    if not isinstance(document, dict):
+        return False
+    return str(document.get("type")).startswith("urn:kvorum:problem:")
 
 
-def failure_of(problem: Json, write: bool) -> KvorumError:
-    status, detail = problem["status"], problem["detail"]
-    outcome = problem.get("outcome", "not_applied" if status < 500 or status in (501, 503, 507) else "unknown")
-    if write and outcome != "not_applied":
+def error_of_problem(problem: Json, *, is_write: bool) -> KvorumError:
+    status = problem["status"]
+    detail = problem["detail"]
+    usual_outcome = "not_applied" if status < 500 or status in (501, 503, 507) else "unknown"
+    if is_write and problem.get("outcome", usual_outcome) != "not_applied":
         return UnknownOutcomeError(detail, problem)
     if status == 412:
         return ConditionFailedError(detail, problem)
-    may_pass = status == 408 or (status >= 500 and status != 501 and problem["code"] != "quota_exceeded")
-    return (UnavailableError if may_pass else RejectedError)(detail, problem)
+    if status == 408 or (status >= 500 and status != 501 and problem["code"] != "quota_exceeded"):
+        return UnavailableError(detail, problem)
+    return RejectedError(detail, problem)
 
 
-def proxy_failure(status: int, write: bool) -> KvorumError:
-    """A response that no node wrote counts as an outage, unless it rejects the size of the request."""
+def error_of_response(status: int, body: bytearray, *, is_write: bool) -> KvorumError:
+    """The error for a response that does not hold the expected results."""
+    with suppress(*MALFORMED):
+        if status != 200 and is_problem(problem := json.loads(body)):
+            return error_of_problem(problem, is_write=is_write)
+    return _error_of_proxy(status, is_write=is_write)
+
+
+def _error_of_proxy(status: int, *, is_write: bool) -> KvorumError:
+    """A response that no node wrote counts as an outage, unless it rejects the request's size."""
     if status in (413, 414, 431):
-        detail = f"A proxy rejected the request as too large ({status}). Increase its limit, or connect to a node directly"
-        return RejectedError(detail, {"code": "too_large", "status": status})
+        return RejectedError(
+            f"A proxy rejected the request as too large ({status}). "
+            "Increase its limit, or connect to a node directly",
+            {"code": "too_large", "status": status},
+        )
+    detail = (
+        f"HTTP {status} is not a complete Kvorum response. "
+        "Check that the address points to a node or its proxy"
+    )
+    problem = {"code": "", "status": status}
     # Proxies use 408 and 499 even for requests that they have forwarded.
-    turned_away = 300 <= status < 500 and status not in (408, 499)
-    detail = f"HTTP {status} is not a complete Kvorum response. Check that the address points to a node or its proxy"
-    return (UnknownOutcomeError if write and not turned_away else UnavailableError)(detail, {"code": "", "status": status})
+    was_refused = 300 <= status < 500 and status not in (408, 499)
+    if is_write and not was_refused:
+        return UnknownOutcomeError(detail, problem)
+    return UnavailableError(detail, problem)
 
 
-def closed() -> RejectedError:
+def closed_error() -> RejectedError:
     return RejectedError("The client is closed", {"code": "closed"})
+
+
+def too_large_error(what: str, limit: int) -> RejectedError:
+    detail = f"{what} exceeds the client's limit of {limit} bytes. Increase max_answer_bytes"
+    return RejectedError(detail, {"code": "too_large"})

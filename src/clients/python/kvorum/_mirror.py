@@ -2,27 +2,29 @@
 
 from __future__ import annotations
 
-import asyncio
-import inspect
 import logging
 import os
+import weakref
 from collections.abc import Callable, ItemsView, Iterator, Mapping, ValuesView
-from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
-from typing import Any, TypedDict
+from typing import Any
+
+from typing_extensions import Self
 
 from ._errors import RejectedError
-from ._operations import Entry
+from ._events import WatchEvent
+from ._io.blocking import run_blocking
+from ._session import Session
+from ._stream import HEARTBEAT_TIMEOUT, Stream
 from ._time import now
-from ._transport import Transport
-from ._watch import SILENCE, Follower, WatchEvent
+from ._values import Entry
 
-_log = logging.getLogger("kvorum")
+_logger = logging.getLogger("kvorum")
 
 # The usual seconds between a node's synced events.
 _SYNCED_INTERVAL = 3.5
-_BEHIND = f"The mirror last synchronized over {SILENCE} seconds ago. Check for a slow listener"
+_ENTRY_OVERHEAD_BYTES = 600
 
 
 @dataclass(frozen=True)
@@ -34,144 +36,294 @@ class MirrorStatus:
     reason: str
 
 
-class MirrorOptions(TypedDict, total=False):
-    on_change: Callable[[str, Entry | None], object]
-    on_status: Callable[[MirrorStatus], object]
+def _stale(reason: str) -> MirrorStatus:
+    return MirrorStatus(is_current=False, has_ended=False, reason=reason)
+
+
+def _ended(reason: str) -> MirrorStatus:
+    return MirrorStatus(is_current=False, has_ended=True, reason=reason)
+
+
+_CURRENT = MirrorStatus(is_current=True, has_ended=False, reason="")
+_LOADING = _stale("The keys are being loaded")
+_BEHIND = _stale(
+    f"The mirror last synchronized over {HEARTBEAT_TIMEOUT} seconds ago. Check for a slow listener"
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class MirrorOptions:
+    prefix: str
+    on_change: Callable[[str, Entry | None], object] | None
+    on_status: Callable[[MirrorStatus], object] | None
     max_bytes: int
+    timeout: float
 
 
-def _size(entry: Entry | None) -> int:
-    """An estimate of the memory that an entry takes."""
-    if not entry:
-        return 0
-    return 600 + len(entry.key) + sum(len(value) if isinstance(value, str | bytes) else 8 * len(repr(value)) for value in entry.siblings)
+class MirrorState:
+    """The entries of a mirror in one process, and the stream that keeps them current."""
 
-
-class Mirror(Mapping[str, Any]):
-    """A read-only mapping of the keys with a prefix to their values, which a watch keeps current. Any thread may use it.
-
-    It hands out copies, so changing a list or dict does not change the mirror.
-    """
-
-    def __init__(self, transport: Transport, prefix: str, on_change: Callable[[str, Entry | None], object] | None = None,
-                 on_status: Callable[[MirrorStatus], object] | None = None, max_bytes: int = 256 << 20) -> None:
-        self._transport, self._on_change, self._on_status, self._max_bytes = transport, on_change, on_status, max_bytes
+    def __init__(
+        self,
+        session: Session,
+        options: MirrorOptions,
+        *,
+        client: object = None,
+        inherited: dict[str, Entry] | None = None,
+    ) -> None:
+        self.options = options
+        self.transport = session.transport
+        self.stream = Stream(
+            session.transport, session.stream_monitor, self, options.prefix, state=True
+        )
+        # Listeners go on even if the application keeps neither the mirror nor the client.
+        self._client = client
+        self._inherited = inherited
         self._entries: dict[str, Entry] = {}
+        self.is_loaded = False
         self._bytes = 0
         # During a resync, the keys that it has not named yet.
-        self._unnamed: set[str] = set()
-        self._status = MirrorStatus(False, False, "The keys are being loaded")
-        # When the last synced event was applied, how long it had waited behind listeners, and their time since then.
-        self._synced_at = self._lag = self._busy = 0.0
-        self._client: object = None
-        self._process, self._closed = os.getpid(), False
-        self._loaded: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._follower = Follower(transport, prefix, self._apply, state=True)
-        self._follower.task.add_done_callback(self._ended)
+        self._unconfirmed: set[str] = set()
+        self._status = _LOADING
+        self.synced_at = now()
+        # How long the last synced event had waited behind listeners, and their time since then.
+        self._lag = 0.0
+        self._listener_time = 0.0
 
-    def __getitem__(self, key: str) -> Any:
-        return deepcopy(self._entries[key].value)
+    @property
+    def entries(self) -> dict[str, Entry]:
+        """A forked child has its parent's entries until it has loaded its own."""
+        inherited = self._inherited
+        return self._entries if self.is_loaded or inherited is None else inherited
 
-    def __contains__(self, key: object) -> bool:
-        return key in self._entries
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(sorted(self._entries.copy()))
-
-    def __len__(self) -> int:
-        return len(self._entries)
-
-    def items(self) -> ItemsView[str, Any]:
-        """A snapshot, which is safe to iterate while the mirror changes."""
-        return {key: deepcopy(entry.value) for key, entry in sorted(self._entries.copy().items())}.items()
-
-    def values(self) -> ValuesView[Any]:
-        return dict(self.items()).values()
-
-    def get_entry(self, key: str) -> Entry | None:
-        return deepcopy(self._entries.get(key))
-
-    def is_current(self) -> bool:
-        return self.status().is_current
+    async def open(self) -> None:
+        await self.stream.open(lambda: self.is_loaded, self.options.timeout)
+        if self.options.on_change and self._client:
+            _with_listeners.add(self)
 
     def status(self) -> MirrorStatus:
-        if self._closed or self._process != os.getpid():
-            return MirrorStatus(False, True, "The mirror was closed" if self._closed else "The mirror belongs to the parent process")
+        if self.transport.is_inherited:
+            return _ended("The mirror belongs to the parent process")
+        if self.stream.has_ended():
+            return _ended(str(self.stream.failure or "The mirror or its client was closed"))
         # No event reports this if the process was paused, or if a listener holds up the events.
-        if self._status.is_current and now() - self._synced_at + self._lag > SILENCE:
-            return MirrorStatus(False, False, _BEHIND)
+        if self._status.is_current and self.is_behind():
+            return _BEHIND
         return self._status
 
-    def close(self) -> None:
-        """Ends the watch. The keys remain readable."""
-        self._closed = True
-        # The loop may have been closed, and then nothing is left to stop.
-        with suppress(RuntimeError):
-            if self._process == os.getpid():
-                self._loaded.get_loop().call_soon_threadsafe(self._follower.stop)
+    def is_behind(self) -> bool:
+        return now() - self.synced_at + self._lag > HEARTBEAT_TIMEOUT
 
-    def __enter__(self) -> Mirror:
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
-
-    async def __aenter__(self) -> Mirror:
-        return self
-
-    async def __aexit__(self, *_: object) -> None:
-        self.close()
-
-    async def _apply(self, event: WatchEvent) -> None:
+    async def on_event(self, event: WatchEvent) -> None:
         if event.key is not None:
             await self._set(event.key, event.entry)
         elif event.type == "synced":
-            for key in list(self._unnamed):
-                await self._set(key, None)
-            # Socket buffers can hold hours of events. Only a mirror that was idle for a second is sure to have no backlog.
-            was_idle = now() - self._synced_at - self._busy >= 1
-            self._lag = 0 if was_idle else max(0, self._lag + self._busy - _SYNCED_INTERVAL)
-            self._synced_at, self._busy = now(), 0
-            await self._publish(MirrorStatus(False, False, _BEHIND) if self._lag > SILENCE else MirrorStatus(True, False, ""))
-            if not self._loaded.done():
-                self._loaded.set_result(None)
+            await self._synchronize()
+        elif event.type == "resync":
+            self._unconfirmed = set(self._entries)
+            await self._set_status(_LOADING)
         else:
-            self._unnamed = set(self._entries) if event.type == "resync" else self._unnamed
-            await self._publish(MirrorStatus(False, False, str(event.problem or "The keys are being loaded")))
+            await self._set_status(_stale(str(event.problem)))
+
+    async def on_failure(self, error: Exception) -> None:
+        if self.is_loaded:
+            _logger.warning("The mirror of %r has stopped updating. %s", self.options.prefix, error)
+            await self._notify(self.options.on_status, self.status())
+
+    async def _synchronize(self) -> None:
+        for key in list(self._unconfirmed):
+            await self._set(key, None)
+        # Socket buffers can hold hours of events. Only a mirror that was idle has no backlog.
+        if now() - self.synced_at - self._listener_time >= 1:
+            self._lag = 0
+        else:
+            self._lag = max(0, self._lag + self._listener_time - _SYNCED_INTERVAL)
+        self.synced_at = now()
+        self._listener_time = 0
+        await self._set_status(_BEHIND if self._lag > HEARTBEAT_TIMEOUT else _CURRENT)
+        if not self.is_loaded:
+            await self._finish_loading()
+
+    async def _finish_loading(self) -> None:
+        self.is_loaded = True
+        self.stream.changed.notify_all()
+        if self._inherited is None:
+            return
+        # The listener of a forked child learns what has changed since the fork.
+        for key in sorted(self._inherited.keys() | self.entries.keys()):
+            if not _is_same(self._inherited.get(key), self.entries.get(key)):
+                await self._notify(self.options.on_change, key, self.entries.get(key))
+        self._inherited = None
 
     async def _set(self, key: str, entry: Entry | None) -> None:
-        self._unnamed.discard(key)
-        before = self._entries.get(key)
-        # Events can repeat, and the timestamp of a conditional write can differ between nodes.
-        if before == entry or (before and entry and entry.etag and entry.etag == before.etag):
+        self._unconfirmed.discard(key)
+        previous = self._entries.get(key)
+        if _is_same(previous, entry):
             return
-        self._bytes += _size(entry) - _size(before)
-        if self._bytes > self._max_bytes:
-            raise RejectedError(f"The mirror exceeds its limit of {self._max_bytes} bytes. Use a longer prefix, or increase max_bytes",
-                                {"code": "too_large"})
+        self._bytes += _estimate_size(entry) - _estimate_size(previous)
+        if self._bytes > self.options.max_bytes:
+            raise RejectedError(
+                f"The mirror exceeds its limit of {self.options.max_bytes} bytes. "
+                "Use a longer prefix, or increase max_bytes",
+                {"code": "too_large"},
+            )
         if entry:
             self._entries[key] = entry
         else:
             del self._entries[key]
-        await self._tell(self._on_change, key, entry)
+        await self._notify(self.options.on_change, key, entry)
 
-    async def _publish(self, status: MirrorStatus) -> None:
-        before, self._status = self._status, status
-        if status.is_current != before.is_current:
-            await self._tell(self._on_status, status)
+    async def _set_status(self, status: MirrorStatus) -> None:
+        has_changed = status.is_current != self._status.is_current
+        self._status = status
+        if has_changed:
+            await self._notify(self.options.on_status, status)
 
-    def _ended(self, _task: object) -> None:
-        failure = self._follower.failure()
-        self._status = MirrorStatus(False, True, str(failure or "The mirror or its client was closed"))
-        if failure and self._loaded.done():
-            _log.warning("A mirror has stopped updating. %s", failure)
-            self._transport.spawn(self._tell(self._on_status, self._status))
-
-    async def _tell(self, listener: Callable[..., object] | None, *news: object) -> None:
-        begun_at = now()
+    async def _notify(self, listener: Callable[..., object] | None, *arguments: object) -> None:
+        if not listener or not self.is_loaded:
+            return
+        started_at = now()
         try:
-            if listener and self._loaded.done() and inspect.isawaitable(result := listener(*deepcopy(news))):
-                await result
+            await self.transport.runtime.call_application(listener, *deepcopy(arguments))
         except Exception:
-            _log.exception("A mirror's listener failed; the mirror is still running")
-        self._busy += now() - begun_at
+            _logger.exception("A mirror's listener failed; the mirror is still running")
+        self._listener_time += now() - started_at
+
+
+_with_listeners: weakref.WeakSet[MirrorState] = weakref.WeakSet()
+
+
+def _warn_of_paused_listeners() -> None:
+    """A forked child that relies on a listener may never read the mirror, which would reopen it."""
+    for state in _with_listeners:
+        if state.stream.was_inherited_open():
+            _logger.warning(
+                "The listeners of the mirror of %r pause in this forked process until it uses "
+                "the mirror. To avoid that, open the mirror after the fork",
+                state.options.prefix,
+            )
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_warn_of_paused_listeners)
+
+
+def _is_same(old: Entry | None, new: Entry | None) -> bool:
+    # Events can repeat, and the timestamp of a conditional write can differ between nodes.
+    if old and new and new.etag and new.etag == old.etag:
+        return True
+    return old == new
+
+
+def _estimate_size(entry: Entry | None) -> int:
+    if not entry:
+        return 0
+    size = _ENTRY_OVERHEAD_BYTES + len(entry.key)
+    for value in entry.siblings:
+        size += len(value) if isinstance(value, (str, bytes)) else 8 * len(repr(value))
+    return size
+
+
+class Mirror(Mapping[str, Any]):
+    """A read-only mapping of the keys with a prefix to their values, which a watch keeps current.
+
+    Any thread may use it. It hands out copies, so changing a list or dict does not change it.
+    """
+
+    def __init__(
+        self, state: MirrorState, *, current_session: Callable[[], Session] | None = None
+    ) -> None:
+        self._state = state
+        self._current_session = current_session
+        self._reopened: dict[int, MirrorState] = {}
+        self._is_closed = False
+        self._warned_for: float | None = None
+
+    def __getitem__(self, key: str) -> Any:
+        return deepcopy(self._read()[key].value)
+
+    def __contains__(self, key: object) -> bool:
+        return key in self._read()
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(sorted(self._read().copy()))
+
+    def __len__(self) -> int:
+        return len(self._read())
+
+    def items(self) -> ItemsView[str, Any]:
+        """A snapshot, which is safe to iterate while the mirror changes."""
+        return self._snapshot().items()
+
+    def values(self) -> ValuesView[Any]:
+        """A snapshot, which is safe to iterate while the mirror changes."""
+        return self._snapshot().values()
+
+    def get_entry(self, key: str) -> Entry | None:
+        """The key's value with its ETag and expiry, or None."""
+        return deepcopy(self._read().get(key))
+
+    def is_current(self) -> bool:
+        """Whether the mirror is following the cluster's changes."""
+        return self.status().is_current
+
+    def status(self) -> MirrorStatus:
+        """Whether the mirror is current, and if not, why."""
+        if self._is_closed:
+            return _ended("The mirror was closed")
+        return _LOADING if self._reopen_after_fork() else self._state.status()
+
+    def close(self) -> None:
+        """Ends the watch. The keys remain readable."""
+        self._is_closed = True
+        self._state.stream.stop()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *exc_info: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exc_info: object) -> None:
+        self.close()
+
+    def _snapshot(self) -> dict[str, Any]:
+        entries = self._read().copy()
+        return {key: deepcopy(entries[key].value) for key in sorted(entries)}
+
+    def _read(self) -> dict[str, Entry]:
+        if self._is_closed:
+            return self._state.entries
+        self._reopen_after_fork()
+        state = self._state
+        if not state.is_loaded:
+            run_blocking(state.stream.wait_for(lambda: state.is_loaded, state.options.timeout))
+        is_stale = not state.is_loaded or state.is_behind() or state.transport.is_inherited
+        if is_stale and self._warned_for != state.synced_at:
+            self._warned_for = state.synced_at
+            _logger.warning(
+                "The mirror of %r may serve old values. %s",
+                state.options.prefix,
+                state.status().reason,
+            )
+        return state.entries
+
+    def _reopen_after_fork(self) -> bool:
+        """Returns whether this is the first use in a forked child."""
+        parent = self._state
+        if not self._current_session or not parent.stream.was_inherited_open():
+            return False
+        state = MirrorState(
+            self._current_session(),
+            parent.options,
+            client=self._current_session,
+            inherited=parent.entries,
+        )
+        # Of several threads, only one starts its stream. A mutex might have been inherited locked.
+        self._state = self._reopened.setdefault(os.getpid(), state)
+        if self._state is state:
+            state.stream.start()
+        return True

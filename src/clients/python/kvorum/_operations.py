@@ -1,164 +1,170 @@
-"""Operations on one key as the items of a batch, and their results."""
+"""Operations on one key, which travel as the items of a batch, and their outcomes."""
 
 from __future__ import annotations
 
-import base64
-import json
 import math
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
-from typing import TYPE_CHECKING, Any, TypedDict
+from enum import Enum
+from typing import Final, TypedDict
 
-from ._errors import Json, KvorumError, SiblingsError
-from ._time import Duration, moment, seconds
+from typing_extensions import Unpack
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
+from ._errors import Json, KvorumError, Result
+from ._time import Duration, to_seconds
+from ._values import Entry, decode_entry, encode_value, to_json
 
-
-class ReadOptions(TypedDict, total=False):
-    r: int | str
-    linearizable: bool
+Quorum = int | str
 
 
-class ExpiryOptions(TypedDict, total=False):
+class Unset(Enum):
+    """The default of `if_match`. None is refused there: it is the ETag of a missing value."""
+
+    UNSET = "unset"
+
+    def __repr__(self) -> str:
+        return "UNSET"
+
+
+UNSET: Final = Unset.UNSET
+
+
+class IgnoredByDelete(TypedDict, total=False):
+    """Options of a put that a delete accepts too, so that callers can pass the same to both."""
+
     ttl: Duration | None
     expires: datetime | None
-    w: int | str
-
-
-class AddOptions(ExpiryOptions, total=False):
-    min: int
-    max: int
-
-
-class WriteOptions(ExpiryOptions, total=False):
     keep_ttl: bool
-    if_match: str | None
-    if_absent: bool
-    if_present: bool
+    content_type: str | None
+
+
+class IgnoredByExpire(TypedDict, total=False):
+    """Options of a put that a change of the expiry accepts too."""
+
     context: str | None
     content_type: str | None
 
 
-# The options that are true or false, and the field that each of them sets.
-_FLAGS = {"linearizable": ("r", "linearizable"), "keep_ttl": ("ttl", "keep"),
-          "if_absent": ("ifNoneMatch", "*"), "if_present": ("ifMatch", "*")}
-
-
-def _fields(options: Mapping[str, Any], kind: type) -> Json:
-    fields: Json = {}
-    for option, value in options.items():
-        if option not in kind.__annotations__:
-            raise TypeError(f"Unknown option {option!r}; expected one of: {', '.join(kind.__annotations__)}")
-        if option == "if_match" and not value:
-            raise ValueError("if_match has no ETag, which usually means that the key has no value. Use if_absent to create the key")
-        if value is None or (option in _FLAGS and not value):
-            continue
-        if option == "ttl":
-            value = f"{math.ceil(seconds('ttl', value) * 1000)}ms"
-        elif option == "expires":
-            if not isinstance(value, datetime) or value.tzinfo is None:
-                raise ValueError(f"expires must be a datetime with a time zone, got {value!r}")
-            value = value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-        name, value = _FLAGS.get(option) or ({"if_match": "ifMatch", "content_type": "contentType"}.get(option, option), value)
-        if fields.setdefault(name, value) != value:
-            raise ValueError(f"The option {option} contradicts another one; set only one of them")
-    return fields
-
-
-def encode(value: object) -> Json:
-    if isinstance(value, bytes | bytearray | memoryview):
-        return {"valueBase64": base64.b64encode(value).decode(), "contentType": "application/octet-stream"}
-    return {"value": value}
-
-
-def _decode(holder: Json) -> Any:
-    if "valueBase64" in holder:
-        return base64.b64decode(holder["valueBase64"])
-    # A node sends all bytes that are valid UTF-8 as a string.
-    is_text = holder.get("contentType", "text/").lower().startswith("text/")
-    return holder["value"].encode() if isinstance(holder["value"], str) and not is_text else holder["value"]
-
-
-def to_json(document: object) -> bytes:
-    # An unpaired surrogate becomes a JSON escape, for which the node has a clear error.
-    return json.dumps(document, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode(errors="backslashreplace")
-
-
-@dataclass(frozen=True)
-class Entry:
-    """A key with its value. There are several siblings only in a cluster that keeps concurrent writes."""
-
-    key: str
-    siblings: tuple[Any, ...] = field(repr=False)
-    etag: str | None = None
-    expires: datetime | None = None
-    content_type: str | None = None
-    timestamp: str | None = None
-    context: str | None = field(default=None, repr=False)
-
-    @property
-    def value(self) -> Any:
-        if len(self.siblings) > 1:
-            raise SiblingsError(f"The key {self.key!r} has {len(self.siblings)} siblings (conflicting values). Merge the siblings of"
-                                " get_entry(key), and write the result with the entry's context")
-        if not self.siblings:
-            raise ValueError("This entry has no value, because the watch did not ask for values")
-        return self.siblings[0]
-
-
-def entry_of(answer: Json) -> Entry:
-    values = tuple(_decode(holder) for holder in answer.get("siblings", [answer]) if "value" in holder or "valueBase64" in holder)
-    return Entry(answer["key"], values, answer.get("etag"), moment(answer.get("expires")), answer.get("contentType"),
-                 answer.get("timestamp"), answer.get("context"))
-
-
 class Operation:
-    """One request of a batch. Create it with the static methods, which take the arguments of the client's methods."""
+    """One request of a batch. Its static methods take the arguments of the client's methods."""
 
-    def __init__(self, op: str, key: str, fields: Json) -> None:
+    def __init__(
+        self,
+        op: str,
+        key: str,
+        options: Json,
+        *,
+        content: Json | None = None,
+        serialize: Callable[[object], bytes] = to_json,
+    ) -> None:
         if not isinstance(key, str):
             raise TypeError(f"A key must be a str, got {type(key).__name__}")
+        self.op = op
         self.key = key
-        self._op = op
-        self._fields = fields
-        self._line = to_json({"op": op, "key": key, **fields})
-        self._plain = fields.keys().isdisjoint({"ifMatch", "ifNoneMatch", "add", "take"})
+        self.options = {name: value for name, value in options.items() if value is not None}
+        self.content = content or {}
+        self.line = serialize({"op": op, "key": key, **self.content, **self.options})
+
+    def __repr__(self) -> str:
+        return f"<Operation {self.op} {self.key!r}>"
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it has no condition, and is neither an add nor a take."""
+        return self.options.keys().isdisjoint(("ifMatch", "ifNoneMatch", "add", "take"))
 
     @staticmethod
-    def get(key: str, **options: Unpack[ReadOptions]) -> Operation:
-        return Operation("get", key, _fields(options, ReadOptions))
+    def get(key: str, *, r: Quorum | None = None, linearizable: bool = False) -> Operation:
+        if linearizable and r not in (None, "linearizable"):
+            raise ValueError("Set either r or linearizable")
+        return Operation("get", key, {"r": "linearizable" if linearizable else r})
 
     @staticmethod
-    def put(key: str, value: object, **options: Unpack[WriteOptions]) -> Operation:
-        return Operation("put", key, encode(value) | _fields(options, WriteOptions))
+    def put(
+        key: str,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+    ) -> Operation:
+        options: Json = {"context": context, "contentType": content_type, "w": w}
+        options |= expiry_options(ttl, expires, keep_ttl=keep_ttl)
+        options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
+        return Operation("put", key, options, content=encode_value(value))
 
     @staticmethod
-    def delete(key: str, **options: Unpack[WriteOptions]) -> Operation:
-        return Operation("delete", key, _fields(options, WriteOptions))
+    def delete(
+        key: str,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> Operation:
+        _check_keywords("delete", ignored, IgnoredByDelete)
+        options: Json = {"context": context, "w": w}
+        options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
+        return Operation("delete", key, options)
 
     @staticmethod
-    def expire(key: str, **options: Unpack[WriteOptions]) -> Operation:
-        fields = _fields(options, WriteOptions)
-        return Operation("patch", key, fields if "expires" in fields else {"ttl": "none"} | fields)
+    def expire(
+        key: str,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        w: Quorum | None = None,
+        **ignored: Unpack[IgnoredByExpire],
+    ) -> Operation:
+        _check_keywords("expire", ignored, IgnoredByExpire)
+        options: Json = {"w": w}
+        options |= expiry_options(ttl, expires, keep_ttl=keep_ttl) or {"ttl": "none"}
+        options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
+        return Operation("patch", key, options)
 
     @staticmethod
-    def add(key: str, amount: int = 1, **options: Unpack[AddOptions]) -> Operation:
-        return Operation("patch", key, {"add": str(amount)} | _fields(options, AddOptions))
+    def add(
+        key: str,
+        amount: int = 1,
+        *,
+        min: int | None = None,
+        max: int | None = None,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        w: Quorum | None = None,
+    ) -> Operation:
+        options: Json = {"add": str(amount), "min": min, "max": max, "w": w}
+        options |= expiry_options(ttl, expires)
+        return Operation("patch", key, options)
 
     @staticmethod
-    def take(key: str, **options: Unpack[WriteOptions]) -> Operation:
-        return Operation("delete", key, {"take": True} | _fields(options, WriteOptions))
-
-    def _outcome(self, result: Json | KvorumError) -> Outcome:
-        if isinstance(result, KvorumError):
-            return Outcome(self.key, None if result.code == "not_found" else result, None)
-        if self._op == "delete" and "take" not in self._fields:
-            return Outcome(self.key, None, None)
-        sent = {name: self._fields[name] for name in ("value", "valueBase64", "contentType") if name in self._fields}
-        return Outcome(self.key, None, entry_of(sent | result))
+    def take(
+        key: str,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> Operation:
+        _check_keywords("take", ignored, IgnoredByDelete)
+        options: Json = {"take": True, "context": context, "w": w}
+        options |= _condition_options(if_match, if_absent=if_absent, if_present=if_present)
+        return Operation("delete", key, options)
 
 
 @dataclass(frozen=True)
@@ -175,7 +181,64 @@ class Outcome:
 
     @property
     def entry(self) -> Entry | None:
-        """The entry that was read, written or taken; None after a delete, or if there was no value. Raises the failure, if any."""
+        """The entry that was read, written or taken, if any. Raises the failure, if any."""
         if self.failure:
             raise self.failure
         return self._entry
+
+
+def outcome_of(operation: Operation, result: Result) -> Outcome:
+    if isinstance(result, KvorumError):
+        return Outcome(operation.key, None if result.code == "not_found" else result, None)
+    if operation.op == "delete" and "take" not in operation.options:
+        return Outcome(operation.key, None, None)
+    # A node does not send back what a put has written.
+    written = operation.content
+    if "contentType" in operation.options:
+        written = written | {"contentType": operation.options["contentType"]}
+    return Outcome(operation.key, None, decode_entry(written | result))
+
+
+def expiry_options(
+    ttl: Duration | None, expires: datetime | None, *, keep_ttl: bool = False
+) -> Json:
+    options = {}
+    if ttl is not None:
+        if keep_ttl:
+            raise ValueError("Set either ttl or keep_ttl")
+        seconds = to_seconds("ttl", ttl)
+        if seconds == math.inf:
+            raise ValueError("ttl must be finite. Leave it out for a value that never expires")
+        options["ttl"] = f"{math.ceil(seconds * 1000)}ms"
+    elif keep_ttl:
+        options["ttl"] = "keep"
+    if expires is not None:
+        if not isinstance(expires, datetime) or expires.tzinfo is None:
+            raise ValueError(f"expires must be a datetime with a time zone, got {expires!r}")
+        text = expires.astimezone(timezone.utc).isoformat(timespec="milliseconds")
+        options["expires"] = text.replace("+00:00", "Z")
+    return options
+
+
+def _condition_options(if_match: str | None | Unset, *, if_absent: bool, if_present: bool) -> Json:
+    options = {}
+    if if_absent:
+        options["ifNoneMatch"] = "*"
+    if if_present:
+        options["ifMatch"] = "*"
+    if if_match is not UNSET:
+        if not if_match:
+            raise ValueError(
+                "if_match has no ETag, which usually means that the key has no value. "
+                "Use if_absent to create the key"
+            )
+        if if_present and if_match != "*":
+            raise ValueError("Set either if_match or if_present")
+        options["ifMatch"] = if_match
+    return options
+
+
+def _check_keywords(method: str, keywords: Mapping[str, object], allowed: type) -> None:
+    for keyword in keywords:
+        if keyword not in allowed.__annotations__:
+            raise TypeError(f"{method}() got an unexpected keyword argument {keyword!r}")

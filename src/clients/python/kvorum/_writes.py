@@ -1,159 +1,218 @@
-"""The sender's side of retryable writes, which internals/retryable-writes.md in the manual explains.
+"""The sender's side of retryable writes, which internals/retryable-writes.md explains.
 
-1. An attempt is *in doubt* until a node refuses it. While one is, the write keeps its id; without an id it is not sent again.
-2. In doubt, only a success or a refusal with a receipt decides the write. Any other failure speaks for one attempt only.
+1. An attempt is *in doubt* until a node refuses it. While one is, the write keeps its id. Without
+   an id it is not sent again.
+2. In doubt, only a success or a refusal with a receipt decides the write. Any other failure speaks
+   for one attempt only.
 3. The windows of a plain write never overlap, and only its latest attempt's success ends it.
-4. A write waits for the client's earlier writes to its key, and for the windows that they have left open. So no repeat undoes a later
-   write. Conditional writes, adds and takes cannot undo each other, and share their turn.
+4. A write is born after the windows that earlier writes of its key have left open. So no late
+   attempt undoes a later write.
 """
 
-import asyncio
-import secrets
+from __future__ import annotations
 
-from ._errors import Json, KvorumError, UnavailableError, UnknownOutcomeError
-from ._queues import Queues
+import os
+
+from ._errors import Json, KvorumError, Result, UnavailableError, UnknownOutcomeError
 from ._time import now
 
 # A round stores these refusals in a receipt, so that no earlier attempt can still apply.
-_VERDICTS = {"precondition_failed", "not_found", "not_a_number", "overflow"}
-_BAD_TIME = {"id_too_old", "clock_skew"}
-_NO_IDS = {"needs_lww", "level_not_reached"}
-REFUSED_ID = _BAD_TIME | _NO_IDS
+_CODES_WITH_RECEIPT = {"precondition_failed", "not_found", "not_a_number", "overflow"}
+_BAD_TIME_CODES = {"id_too_old", "clock_skew"}
+_NO_ID_CODES = {"needs_lww", "level_not_reached"}
+REFUSED_ID_CODES = _BAD_TIME_CODES | _NO_ID_CODES
 MAX_REFUSED_IDS = 3
 # A healthy node can pause for about this many seconds.
 _SHORTEST_WINDOW = 0.1
+_COUNTER_BITS = 16
 
 
 def packed(timestamp: str) -> int:
     """A hybrid timestamp as a number: 48 bits of milliseconds, and 16 of a counter."""
     millis, counter = timestamp.split(".")
-    return int(millis) << 16 | int(counter)
+    return int(millis) << _COUNTER_BITS | int(counter)
 
 
-def _text(timestamp: int) -> str:
-    return f"{timestamp >> 16}.{timestamp & 0xFFFF:05}"
+def unpacked(timestamp: int) -> str:
+    millis, counter = divmod(timestamp, 1 << _COUNTER_BITS)
+    return f"{millis}.{counter:05}"
 
 
-def is_unrepeatable(result: Json | KvorumError) -> bool:
+def is_unrepeatable(result: Result) -> bool:
     """Whether a node says that no further attempt can find out the outcome."""
     return isinstance(result, UnknownOutcomeError) and result.problem.get("repeatable") is False
 
 
 class WriteIds:
-    """The source of one client's ids. Their time is the one that nodes report, carried on by the monotonic clock."""
+    """The source of a client's ids. Their time is the nodes', carried on by the monotonic clock."""
 
     def __init__(self) -> None:
         self.knows_time = False
         self.name = ""
-        self.queues = Queues()
-        self._origin = 0.0
+        self._offset_millis = 0.0
         self._last = 0
+        # For each key, the births of the writes that have not ended.
+        self._births: dict[str, dict[Write, int]] = {}
+        # For each key, the end of the window that a write of unknown outcome has left open.
+        self._abandoned: dict[str, int] = {}
 
     def hear(self, cluster_millis: int, sent_at: float) -> None:
-        """The node read its clock at some moment since `sent_at`, so the estimate moves only as far as is needed to agree with that."""
-        earliest, latest = cluster_millis - now() * 1000, cluster_millis - sent_at * 1000
-        self._origin = max(earliest, min(self._origin, latest)) if self.knows_time else earliest
-        self.knows_time = True
+        """Moves the estimate just far enough to agree with a time that was read since `sent_at`."""
+        earliest = cluster_millis - now() * 1000
+        latest = cluster_millis - sent_at * 1000
+        if self.knows_time:
+            self._offset_millis = max(earliest, min(self._offset_millis, latest))
+        else:
+            self._offset_millis = earliest
         # After the cluster's clocks were set back, births could repeat under the old name.
-        if not self.name or (self._last >> 16) - self.millis() > 1000:
-            self.name, self._last = secrets.token_hex(8), 0
-
-    def millis(self) -> int:
-        return int(self._origin + now() * 1000)
+        if not self.name or self.seconds_until(self._last) > 1:
+            self.name = os.urandom(8).hex()
+            self._last = 0
+            self._abandoned.clear()
+        self.knows_time = True
 
     def tick(self, after: int = 0) -> int:
         """A timestamp that is later than `after`, and than all earlier ones."""
-        self._last = max(self._last + 1, after + 1, self.millis() << 16)
+        self._last = max(self._last + 1, after + 1, self._millis() << _COUNTER_BITS)
         return self._last
+
+    def seconds_until(self, timestamp: int) -> float:
+        return max(0, (timestamp >> _COUNTER_BITS) - self._millis()) / 1000
+
+    def register(self, key: str, write: Write, birth: int) -> None:
+        self._births.setdefault(key, {})[write] = birth
+
+    def unregister(self, key: str, write: Write) -> None:
+        births = self._births.get(key, {})
+        births.pop(write, None)
+        if not births:
+            self._births.pop(key, None)
+
+    def oldest_birth(self, key: str) -> int:
+        return min(self._births[key].values())
+
+    def abandon_window(self, key: str, end: int) -> None:
+        while self._abandoned:
+            oldest_key, oldest_end = next(iter(self._abandoned.items()))
+            if self.seconds_until(oldest_end):
+                break
+            self.tick(after=oldest_end)
+            del self._abandoned[oldest_key]
+        self._abandoned[key] = max(end, self.abandoned_window_end(key))
+
+    def abandoned_window_end(self, key: str) -> int:
+        return self._abandoned.get(key, 0)
+
+    def _millis(self) -> int:
+        return int(self._offset_millis + now() * 1000)
 
 
 class Write:
-    """One write through all its attempts. It must be ended. A plain write has no condition, and is neither an add nor a take."""
+    """One write through all its attempts. It must be ended."""
 
-    def __init__(self, ids: WriteIds, key: str, plain: bool, retry: bool) -> None:
-        self._ids, self._key, self._plain = ids, key, plain
-        self.turn = ids.queues.join(key, self, shared=not plain)
+    def __init__(self, ids: WriteIds, key: str, *, plain: bool, retry: bool) -> None:
+        self._ids = ids
+        self._key = key
+        self._is_plain = plain
         self._id = ""
-        self._birth = 0
         self._refused_ids = 0 if retry else MAX_REFUSED_IDS
-        self._begun_at = self._least_window = 0.0
+        self._begun_at = 0.0
+        self._min_window = 0.0
         # The attempts in doubt, oldest first, each with the end of its window or 0.
-        self._doubts: dict[object, int] = {}
+        self._in_doubt: dict[object, int] = {}
 
-    def in_doubt(self) -> bool:
-        return bool(self._doubts)
+    @property
+    def has_id(self) -> bool:
+        return bool(self._id)
 
+    @property
+    def is_in_doubt(self) -> bool:
+        return bool(self._in_doubt)
+
+    @property
     def can_repeat(self) -> bool:
-        return bool(self._id) or not self._doubts
+        return bool(self._id) or not self._in_doubt
 
     def delay(self) -> float:
-        """The seconds until the last window closes."""
-        closes = max(self._doubts.values(), default=0)
-        return max(0, (closes >> 16) - self._ids.millis()) / 1000 if closes else 0
+        """The seconds until the key's last window closes."""
+        end = self._last_window_end()
+        return self._ids.seconds_until(end) if end else 0
 
     def begin(self, attempt: object, window: float, time_left: float) -> Json:
-        """The fields of an attempt that is about to be sent. `window` is how long a healthy node may take to get to it."""
-        assert self.can_repeat(), "a write without an id is never repeated"
-        first = not self._doubts
-        opens = self._ids.tick(max(self._doubts.values(), default=0))
-        if first:
-            self._birth = opens if self._ids.knows_time and self._refused_ids < MAX_REFUSED_IDS else 0
-            self._id = f"{_text(opens)}-{self._ids.name}" if self._birth else ""
-        # A window beyond the call's deadline would only delay later writes.
-        length = max(_SHORTEST_WINDOW, min(time_left, max(self._least_window, window * (1 << min(len(self._doubts), 2)))))
-        closes = ((opens >> 16) + int(length * 1000)) << 16 if self._plain and self._id else 0
-        self._doubts[attempt], self._begun_at = closes, now()
+        """The fields of an attempt. `window` is how long a healthy node may take to get to it."""
+        assert self.can_repeat, "a write without an id is never repeated"
+        repeats = len(self._in_doubt)
+        start = self._ids.tick(after=self._last_window_end())
+        if not repeats:
+            self._choose_id(birth=start)
+        self._begun_at = now()
+        self._in_doubt[attempt] = 0
         if not self._id:
             return {}
-        oldest = min(write._birth for write in self.turn.members if isinstance(write, Write) and write._birth)
-        fields: Json = {"id": self._id, "done": _text(oldest - 1)} | ({"first": True} if first else {})
-        return fields | {"window": f"{_text(opens)}-{_text(closes)}"} if closes else fields
+
+        fields: Json = {"id": self._id, "done": unpacked(self._ids.oldest_birth(self._key) - 1)}
+        if not repeats:
+            fields["first"] = True
+        if self._is_plain:
+            wanted = max(self._min_window, window * 2 ** min(repeats, 2))
+            # A window beyond the call's deadline would only delay later writes.
+            length = max(_SHORTEST_WINDOW, min(wanted, time_left))
+            end = ((start >> _COUNTER_BITS) + int(length * 1000)) << _COUNTER_BITS
+            self._in_doubt[attempt] = end
+            fields["window"] = f"{unpacked(start)}-{unpacked(end)}"
+        return fields
 
     def refused(self, attempt: object) -> None:
-        self._doubts.pop(attempt, None)
+        self._in_doubt.pop(attempt, None)
 
-    def succeeded(self, attempt: object, timestamp: str) -> bool:
+    def succeeded(self, attempt: object, timestamp: int) -> bool:
         """Returns whether this success ends the write."""
-        if self._plain and not self._is_latest(attempt):
+        if self._is_plain and not self._is_latest(attempt):
             return False
-        # A timestamp beyond the window is that of a round, which later writes of the key exceed anyway.
-        if packed(timestamp) < self._doubts[attempt]:
-            self._ids.tick(packed(timestamp))
-        self._doubts.clear()
+        # A timestamp beyond the window is that of a round, which later writes exceed anyway.
+        if timestamp < self._in_doubt[attempt]:
+            self._ids.tick(after=timestamp)
+        self._in_doubt.clear()
         return True
 
-    def failed(self, attempt: object, failure: KvorumError) -> bool:
-        """Returns whether this failure ends the write. Its outcome is then unknown if it is still in doubt."""
-        latest = self._is_latest(attempt)
-        if isinstance(failure, UnknownOutcomeError):
-            return latest and (not self._id or is_unrepeatable(failure))
-        bad_time = bool(self._id) and failure.code in _BAD_TIME
-        if bad_time:
+    def failed(self, attempt: object, error: KvorumError) -> bool:
+        """Returns whether this failure ends the write, which may still be in doubt."""
+        is_latest = self._is_latest(attempt)
+        if isinstance(error, UnknownOutcomeError):
+            return is_latest and (not self._id or is_unrepeatable(error))
+        has_bad_time = self.has_id and error.code in _BAD_TIME_CODES
+        if has_bad_time:
             self._refused_ids += 1
-            self._least_window = 2 * (now() - self._begun_at)
-        if bad_time or isinstance(failure, UnavailableError):
+            self._min_window = 2 * (now() - self._begun_at)
+        if has_bad_time or isinstance(error, UnavailableError):
             self.refused(attempt)
             return False
         # The refusal of a first attempt leaves no receipt, so a later attempt may still succeed.
-        if not latest:
+        if not is_latest:
             return False
         self.refused(attempt)
-        if self._id and not self._doubts and failure.code in _NO_IDS:
+        if self._id and not self._in_doubt and error.code in _NO_ID_CODES:
             self._refused_ids = MAX_REFUSED_IDS
             return False
-        if failure.code in _VERDICTS:
-            self._doubts.clear()
+        if error.code in _CODES_WITH_RECEIPT:
+            self._in_doubt.clear()
         return True
 
-    def _is_latest(self, attempt: object) -> bool:
-        return attempt is next(reversed(self._doubts), None)
-
     def end(self) -> None:
-        if self.delay():
-            asyncio.get_running_loop().call_later(self.delay(), self._leave)
-        else:
-            self._leave()
+        if any(self._in_doubt.values()):
+            self._ids.abandon_window(self._key, self._last_window_end())
+        self._ids.unregister(self._key, self)
 
-    def _leave(self) -> None:
-        self._ids.tick(max(self._doubts.values(), default=0))
-        self._ids.queues.leave(self._key, self, self.turn)
+    def _choose_id(self, birth: int) -> None:
+        if self._ids.knows_time and self._refused_ids < MAX_REFUSED_IDS:
+            self._id = f"{unpacked(birth)}-{self._ids.name}"
+            self._ids.register(self._key, self, birth)
+        else:
+            self._id = ""
+            self._ids.unregister(self._key, self)
+
+    def _last_window_end(self) -> int:
+        return max([self._ids.abandoned_window_end(self._key), *self._in_doubt.values()])
+
+    def _is_latest(self, attempt: object) -> bool:
+        return attempt is next(reversed(self._in_doubt), None)

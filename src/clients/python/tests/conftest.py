@@ -3,6 +3,8 @@
 import json
 import os
 import secrets
+import subprocess
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -15,19 +17,30 @@ import pytest
 from kvorum import Kvorum
 
 Json = dict[str, Any]
-# A node's result for all items, or a list of one for each; a proxy's status; "ok", "drop" or "cut"; or a function that waits and then
-# yields one of these.
-Step = Json | list[Json] | int | str | Callable[[], Any]
+# A node's result for all items, or a list of one for each; a proxy's status; "ok", "drop" or "cut";
+# "store", which applies the items; a problem in a tuple, for the whole request; or a function that
+# waits and returns one of these.
+Step = Json | list[Json] | tuple[Json] | int | str | Callable[[], Any]
 # So long that no deadline decides a test.
 LONG = 30
 
 
 def problem(status: int, code: str, **facts: object) -> Json:
-    return {"type": f"urn:kvorum:problem:{code}", "status": status, "code": code, "detail": f"Refused as {code}", **facts}
+    return {
+        "type": f"urn:kvorum:problem:{code}",
+        "status": status,
+        "code": code,
+        "detail": f"Refused as {code}",
+        **facts,
+    }
 
 
 def event(name: str, data: Json | None = None, id: str = "") -> bytes:
-    return (f"event: {name}\n" + (f"id: {id}\n" if id else "") + f"data: {json.dumps(data or {}, ensure_ascii=False)}\n\n").encode()
+    return (
+        f"event: {name}\n"
+        + (f"id: {id}\n" if id else "")
+        + f"data: {json.dumps(data or {}, ensure_ascii=False)}\n\n"
+    ).encode()
 
 
 def until(condition: Callable[[], object]) -> None:
@@ -37,13 +50,25 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.005)
 
 
+def run_program(code: str, node: "MockNode", *, prelude: str = "") -> tuple[str, str]:
+    """Runs code that has a client `kv` in a process of its own, and returns what it prints."""
+    start = f"import os, sys, threading, kvorum\nkv = kvorum.Kvorum(sys.argv[1], timeout={LONG})"
+    program = "\n".join([prelude, start, code])
+    command = [sys.executable, "-W", "ignore::DeprecationWarning", "-c", program, node.url]
+    process = subprocess.run(command, capture_output=True, text=True, timeout=2 * LONG)
+    return process.stdout, process.stderr
+
+
 def slowly(step: Step) -> Callable[[], Any]:
     """A response that takes longer than a healthy node's."""
     return lambda: threading.Event().wait(0.3) or step
 
 
 class MockNode(ThreadingHTTPServer):
-    """Answers each batch by the next step of its script, and then by the last one. Its clock is ten minutes behind."""
+    """Answers each batch by the next step of its script, and then by the last one.
+
+    Its clock is ten minutes behind.
+    """
 
     request_queue_size = 100
 
@@ -53,9 +78,14 @@ class MockNode(ThreadingHTTPServer):
         self.script = list(script or ["ok"])
         self.has_ids, self.sick = has_ids, False
         self.items: list[Json] = []
+        self.batches: list[tuple[MockNode, list[Json]]] = []
+        self.stored: dict[str, Json] = {}
+        self._storing = threading.Lock()
         self.watches: list[tuple[str, str | None]] = []
         # The pieces of its event streams. None ends a stream, and a status refuses one.
         self.stream: SimpleQueue[bytes | int | None] = SimpleQueue()
+        # The first piece of each of the next streams.
+        self.greetings: list[bytes] = []
         self.awake, self.ended = threading.Event(), threading.Event()
         self.awake.set()
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
@@ -69,6 +99,24 @@ class MockNode(ThreadingHTTPServer):
 
     def free_lock(self) -> Step:
         return problem(404, "not_found") if self.items[-1]["op"] == "get" else "ok"
+
+    def apply(self, item: Json) -> Json:
+        """Gets, puts and deletes with their conditions. Nothing expires."""
+        with self._storing:
+            found = self.stored.get(item["key"], {})
+            if item["op"] == "get":
+                return found or problem(404, "not_found")
+            if ("ifNoneMatch" in item and found) or item.get("ifMatch") not in (
+                None,
+                found.get("etag"),
+            ):
+                return problem(412, "precondition_failed")
+            result = {"etag": secrets.token_hex(4), "timestamp": f"{self.millis()}.00000"}
+            if item["op"] == "put":
+                self.stored[item["key"]] = result | {"value": item["value"]}
+            else:
+                self.stored.pop(item["key"], None)
+            return result
 
     def send(self, *pieces: bytes | int | None) -> None:
         for piece in pieces:
@@ -107,41 +155,58 @@ class _Handler(BaseHTTPRequestHandler):
         if "watch=true" not in self.path:
             return self.answer(200, b"{}")
         self.server.watches.append((self.path, self.headers["Last-Event-ID"]))
-        piece = self.server.stream.get()
+        piece = self.server.greetings.pop(0) if self.server.greetings else self.server.stream.get()
         if isinstance(piece, int):
             return self.answer(piece, b"<html>")
         self.close_connection = True
-        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\n")
+        self.wfile.write(
+            b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\n"
+        )
         while isinstance(piece, bytes):
             self.wfile.write(piece)
             piece = self.server.stream.get()
 
     def do_POST(self) -> None:
         node = self.server
-        items = [json.loads(line) for line in self.rfile.read(int(self.headers["Content-Length"])).splitlines()]
+        items = [
+            json.loads(line)
+            for line in self.rfile.read(int(self.headers["Content-Length"])).splitlines()
+        ]
         step = node.script.pop(0) if len(node.script) > 1 else node.script[0]
         node.items += [item | {"authorization": self.headers["Authorization"]} for item in items]
+        node.batches.append((node, items))
         node.awake.wait()
         step = step() if callable(step) else step
+        if step == "store":
+            step = [node.apply(item) for item in items]
         self.close_connection = step in ("drop", "cut")
         if isinstance(step, int):
             self.answer(step, b'{"code":"not_found","status":404}')
+        elif isinstance(step, tuple):
+            self.answer(step[0]["status"], json.dumps(step[0]).encode())
         elif step != "drop":
-            result = step if isinstance(step, dict) else {"status": 200, "value": 1, "etag": "e", "timestamp": f"{node.millis()}.00000"}
-            results = zip(step if isinstance(step, list) else [result] * len(items), items, strict=True)
-            self.answer(200, b"".join(json.dumps(each | {"key": item["key"]}).encode() + b"\n" for each, item in results), step == "cut")
+            result = (
+                step
+                if isinstance(step, dict)
+                else {"status": 200, "value": 1, "etag": "e", "timestamp": f"{node.millis()}.00000"}
+            )
+            results = zip(
+                step if isinstance(step, list) else [result] * len(items), items, strict=True
+            )
+            self.answer(
+                200,
+                b"".join(
+                    json.dumps(
+                        (each if isinstance(each, dict) else result) | {"key": item["key"]}
+                    ).encode()
+                    + b"\n"
+                    for each, item in results
+                ),
+                step == "cut",
+            )
 
 
 Mock = Callable[..., MockNode]
-
-
-@pytest.fixture(scope="session", autouse=True)
-def loaded_libraries() -> None:
-    """httpx imports most of its code during the first request, which can take long enough for a hedge."""
-    node = MockNode()
-    with Kvorum(node.url, timeout=LONG, connect_timeout=LONG) as client:
-        client.get("k")
-    node.end()
 
 
 @pytest.fixture

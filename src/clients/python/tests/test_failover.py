@@ -25,7 +25,11 @@ from kvorum import (
 from kvorum._transport import Transport
 from kvorum._writes import Write, WriteIds, packed
 
-FULL, QUOTA, FAILED = problem(507, "disk_full"), problem(507, "quota_exceeded"), problem(412, "precondition_failed")
+FULL, QUOTA, FAILED = (
+    problem(507, "disk_full"),
+    problem(507, "quota_exceeded"),
+    problem(412, "precondition_failed"),
+)
 
 
 def birth(item: Json) -> int:
@@ -37,23 +41,34 @@ def window(item: Json) -> list[int]:
 
 
 @pytest.mark.parametrize("loss", ["drop", "cut", 502, 200, problem(504, "outcome_unknown")])
-def test_an_add_of_unknown_outcome_is_repeated_with_its_id_by_the_clusters_clock(mock: Mock, loss: Step) -> None:
+def test_an_add_of_unknown_outcome_is_repeated_with_its_id_by_the_clusters_clock(
+    mock: Mock, loss: Step
+) -> None:
     one, two = mock(loss), mock()
     before = one.millis()
     with Kvorum(one.url, two.url, timeout=LONG) as kv:
         assert kv.add("k") == 1
     first, repeat = one.items[0], two.items[0]
-    assert (first["first"], "first" in repeat, repeat["id"], "window" in first) == (True, False, first["id"], False)
+    assert (first["first"], "first" in repeat, repeat["id"], "window" in first) == (
+        True,
+        False,
+        first["id"],
+        False,
+    )
     assert before - 1 <= birth(first) >> 16 <= one.millis()
 
 
-def test_the_windows_of_a_put_never_overlap_and_the_next_write_is_born_after_them(mock: Mock) -> None:
+def test_the_windows_of_a_put_never_overlap_and_the_next_write_is_born_after_them(
+    mock: Mock,
+) -> None:
     node = mock("drop", "drop", "ok")
     with Kvorum(node.url, timeout=LONG) as kv:
         kv.put("k", "old")
         kv.delete("k")
     first, second, third, later = node.items[:4]
-    assert window(first)[1] <= window(second)[0] and window(second)[1] <= window(third)[0] < birth(later)
+    assert window(first)[1] <= window(second)[0] and window(second)[1] <= window(third)[0] < birth(
+        later
+    )
     assert first["id"] == second["id"] == third["id"]
 
 
@@ -79,12 +94,9 @@ def test_slow_downloads_do_not_widen_windows(mock: Mock) -> None:
 
 @pytest.mark.parametrize(("time_left", "millis"), [(60, 40_000), (2, 2000), (0, 100)])
 def test_a_window_ends_at_the_deadline_but_is_never_empty(time_left: float, millis: int) -> None:
-    async def begin() -> Json:
-        ids = WriteIds()
-        ids.hear(1_800_000_000_000, float("inf"))
-        return Write(ids, "k", plain=True, retry=True).begin(object(), 40, time_left)
-
-    opens, closes = window(asyncio.run(begin()))
+    ids = WriteIds()
+    ids.hear(1_800_000_000_000, float("inf"))
+    opens, closes = window(Write(ids, "k", plain=True, retry=True).begin(object(), 40, time_left))
     assert (closes >> 16) - (opens >> 16) == millis
 
 
@@ -96,23 +108,32 @@ def test_a_large_put_on_a_dead_connection_is_hedged_within_the_default_timeout(m
     assert node.items[0]["id"] == node.items[1]["id"]
 
 
-@pytest.mark.parametrize(("script", "error", "code"), [
-    ([QUOTA], RejectedError, "quota_exceeded"),
-    ([FULL], UnavailableError, "disk_full"),
-    ([problem(503, "write_quorum_unavailable")], UnavailableError, "write_quorum_unavailable"),
-    ([FAILED], ConditionFailedError, "precondition_failed"),
-    ([404], UnavailableError, "unavailable"),
-    ([413], RejectedError, "too_large"),
-    ([502], UnknownOutcomeError, "outcome_unknown"),
-    ([408], UnknownOutcomeError, "outcome_unknown"),
-    (["drop", QUOTA], UnknownOutcomeError, "outcome_unknown"),
-    (["drop", problem(403, "forbidden")], UnknownOutcomeError, "outcome_unknown"),
-    (["drop", FULL], UnknownOutcomeError, "outcome_unknown"),
-    (["drop", 404], UnknownOutcomeError, "outcome_unknown"),
-    (["drop", FAILED], ConditionFailedError, "precondition_failed"),
-    ([problem(504, "outcome_unknown", repeatable=False), "ok"], UnknownOutcomeError, "outcome_unknown"),
-])
-def test_not_applied_and_unknown_are_kept_apart(mock: Mock, script: list[Step], error: type[KvorumError], code: str) -> None:
+@pytest.mark.parametrize(
+    ("script", "error", "code"),
+    [
+        ([QUOTA], RejectedError, "quota_exceeded"),
+        ([FULL], UnavailableError, "disk_full"),
+        ([problem(503, "write_quorum_unavailable")], UnavailableError, "write_quorum_unavailable"),
+        ([FAILED], ConditionFailedError, "precondition_failed"),
+        ([404], UnavailableError, "unavailable"),
+        ([413], RejectedError, "too_large"),
+        ([502], UnknownOutcomeError, "outcome_unknown"),
+        ([408], UnknownOutcomeError, "outcome_unknown"),
+        (["drop", QUOTA], UnknownOutcomeError, "outcome_unknown"),
+        (["drop", problem(403, "forbidden")], UnknownOutcomeError, "outcome_unknown"),
+        (["drop", FULL], UnknownOutcomeError, "outcome_unknown"),
+        (["drop", 404], UnknownOutcomeError, "outcome_unknown"),
+        (["drop", FAILED], ConditionFailedError, "precondition_failed"),
+        (
+            [problem(504, "outcome_unknown", repeatable=False), "ok"],
+            UnknownOutcomeError,
+            "outcome_unknown",
+        ),
+    ],
+)
+def test_not_applied_and_unknown_are_kept_apart(
+    mock: Mock, script: list[Step], error: type[KvorumError], code: str
+) -> None:
     node = mock(*script)
     # A write in doubt is repeated until its deadline.
     timeout = 1 if script[0] == "drop" and script[1] in (FULL, 404) else LONG
@@ -129,12 +150,17 @@ def test_a_proxys_404_is_no_missing_key(mock: Mock) -> None:
 def test_a_write_that_reaches_no_node_is_not_applied(mock: Mock) -> None:
     node = mock()
     node.end()
-    with Kvorum(node.url, timeout=LONG) as kv, pytest.raises(UnavailableError, match="no connection"):
+    with (
+        Kvorum(node.url, timeout=LONG) as kv,
+        pytest.raises(UnavailableError, match="no connection"),
+    ):
         kv.put("k", 1)
 
 
 @pytest.mark.parametrize(("has_ids", "retry"), [(False, True), (True, False)])
-def test_a_write_without_an_id_is_not_repeated_when_a_pooled_connection_breaks(mock: Mock, has_ids: bool, retry: bool) -> None:
+def test_a_write_without_an_id_is_not_repeated_when_a_pooled_connection_breaks(
+    mock: Mock, has_ids: bool, retry: bool
+) -> None:
     one, two = mock("ok", "drop", has_ids=has_ids), mock(has_ids=has_ids)
     with Kvorum(one.url, two.url, timeout=LONG, retry_writes=retry) as kv:
         kv.add("k")
@@ -144,7 +170,9 @@ def test_a_write_without_an_id_is_not_repeated_when_a_pooled_connection_breaks(m
 
 
 def test_a_refused_id_is_replaced_and_at_last_left_out(mock: Mock) -> None:
-    node = mock(problem(503, "id_too_old"), problem(400, "clock_skew"), problem(503, "id_too_old"), "ok")
+    node = mock(
+        problem(503, "id_too_old"), problem(400, "clock_skew"), problem(503, "id_too_old"), "ok"
+    )
     with Kvorum(node.url, timeout=LONG) as kv:
         kv.add("k")
     assert len({item["id"] for item in node.items[:3]}) == 3 and "id" not in node.items[3]
@@ -165,7 +193,9 @@ def test_the_refusal_of_a_first_attempt_is_ignored_once_its_twin_was_sent(mock: 
         assert kv.take("k") == 1
 
 
-def test_a_take_waits_for_its_first_attempt_when_the_nodes_cannot_replay_the_value(mock: Mock) -> None:
+def test_a_take_waits_for_its_first_attempt_when_the_nodes_cannot_replay_the_value(
+    mock: Mock,
+) -> None:
     def succeed_late() -> object:
         until(lambda: two.items)
         return slowly("ok")()
@@ -176,8 +206,18 @@ def test_a_take_waits_for_its_first_attempt_when_the_nodes_cannot_replay_the_val
     assert (len(one.items), len(two.items)) == (1, 1)
 
 
-def test_a_result_that_cannot_be_replayed_does_not_hold_up_the_rest_of_its_batch(mock: Mock) -> None:
-    one, two = mock(), mock([problem(504, "outcome_unknown", repeatable=False), problem(503, "write_quorum_unavailable")])
+def test_a_result_that_cannot_be_replayed_does_not_hold_up_the_rest_of_its_batch(
+    mock: Mock,
+) -> None:
+    one, two = (
+        mock(),
+        mock(
+            [
+                problem(504, "outcome_unknown", repeatable=False),
+                problem(503, "write_quorum_unavailable"),
+            ]
+        ),
+    )
     one.script = [one.hang]
     with Kvorum(one.url, two.url, mock().url, timeout=LONG) as kv:
         assert kv.batch([Operation.take("a"), Operation.add("b")])[1].succeeded
@@ -185,7 +225,9 @@ def test_a_result_that_cannot_be_replayed_does_not_hold_up_the_rest_of_its_batch
 
 def test_a_cancelled_tls_handshake_closes_its_socket() -> None:
     async def main(listener: socket.socket) -> None:
-        async with AsyncKvorum(f"https://127.0.0.1:{listener.getsockname()[1]}", timeout=LONG, connect_timeout=LONG) as kv:
+        async with AsyncKvorum(
+            f"https://127.0.0.1:{listener.getsockname()[1]}", timeout=LONG, connect_timeout=LONG
+        ) as kv:
             get = asyncio.create_task(kv.get("k"))
             connection, _ = await asyncio.to_thread(listener.accept)
             connection.settimeout(LONG)
@@ -216,7 +258,9 @@ def test_the_late_success_of_an_earlier_attempt_does_not_end_a_put(mock: Mock) -
 
 
 @pytest.mark.parametrize("fault", ["frozen", "sick"])
-def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(mock: Mock, fault: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(
+    mock: Mock, fault: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     # The hedge of an attempt that is merely overdue needs the retry budget.
     monkeypatch.setattr(Transport, "may_retry", lambda _: False)
     one, two = mock(), mock()
@@ -227,7 +271,10 @@ def test_a_call_leaves_an_unhealthy_node_before_it_is_overdue(mock: Mock, fault:
             one.awake.clear()
         kv.put("moved", 1)
         kv.put("next", 2)
-    assert [[item["key"] for item in node.items] for node in (one, two)] == [["k", "moved"], ["moved", "next"]]
+    assert [[item["key"] for item in node.items] for node in (one, two)] == [
+        ["k", "moved"],
+        ["moved", "next"],
+    ]
 
 
 def test_no_write_is_sent_to_a_frozen_node(mock: Mock) -> None:
@@ -245,7 +292,9 @@ def test_an_overload_is_not_multiplied(mock: Mock) -> None:
         for _ in range(50):
             pytest.raises(UnavailableError, kv.get, "k")
     # Beyond the budget, one call a second finds out whether the other nodes still refuse.
-    assert sum(len(node.items) for node in nodes) <= 50 + 10 + 5 + 2 * (1 + time.monotonic() - begun)
+    assert sum(len(node.items) for node in nodes) <= 50 + 10 + 5 + 2 * (
+        1 + time.monotonic() - begun
+    )
 
 
 @pytest.mark.parametrize("refusal", [FULL, problem(507, "memory_full"), problem(503, "overloaded")])
@@ -257,7 +306,9 @@ def test_any_number_of_calls_leave_one_full_node(mock: Mock, refusal: Json) -> N
     asyncio.run(main())
 
 
-def test_a_write_after_a_cancelled_one_is_born_after_its_window_and_reports_it_done(mock: Mock) -> None:
+def test_a_write_after_a_cancelled_one_is_born_after_its_window_and_reports_it_done(
+    mock: Mock,
+) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             put = asyncio.create_task(kv.put("k", "old"))
@@ -297,7 +348,12 @@ def test_an_add_does_not_report_an_open_one_as_done(mock: Mock) -> None:
 def test_a_batch_repeats_its_writes_with_their_ids_and_keeps_the_order_of_a_key(mock: Mock) -> None:
     node = mock("drop", "ok")
     with Kvorum(node.url, timeout=LONG) as kv:
-        assert all(outcome.succeeded for outcome in kv.batch([Operation.add("a", 1), Operation.add("a", 2), Operation.add("b", 3)]))
+        assert all(
+            outcome.succeeded
+            for outcome in kv.batch(
+                [Operation.add("a", 1), Operation.add("a", 2), Operation.add("b", 3)]
+            )
+        )
     assert [item["add"] for item in node.items] == ["1", "3", "1", "3", "2"]
     assert [item["id"] for item in node.items[:2]] == [item["id"] for item in node.items[2:4]]
 
@@ -305,18 +361,27 @@ def test_a_batch_repeats_its_writes_with_their_ids_and_keeps_the_order_of_a_key(
 def test_a_batch_stops_after_a_part_that_no_node_served(mock: Mock) -> None:
     with Kvorum(mock("drop", has_ids=False).url, timeout=LONG) as kv:
         outcomes = kv.batch(Operation.put(str(number), 1) for number in range(300))
-    assert [type(outcome.failure) for outcome in outcomes] == [UnknownOutcomeError] * 256 + [UnavailableError] * 44
+    assert [type(outcome.failure) for outcome in outcomes] == [UnknownOutcomeError] * 256 + [
+        UnavailableError
+    ] * 44
 
 
 @pytest.mark.parametrize("failure", [FULL, problem(504, "outcome_unknown", repeatable=False)])
-def test_a_batch_goes_on_after_a_part_whose_only_operation_failed(mock: Mock, failure: Json) -> None:
+def test_a_batch_goes_on_after_a_part_whose_only_operation_failed(
+    mock: Mock, failure: Json
+) -> None:
     with Kvorum(mock(failure, "ok").url, timeout=LONG) as kv:
-        assert [outcome.succeeded for outcome in kv.batch([Operation.add("k"), Operation.get("k")])] == [False, True]
+        assert [
+            outcome.succeeded for outcome in kv.batch([Operation.add("k"), Operation.get("k")])
+        ] == [False, True]
 
 
 def test_the_limit_of_a_response_is_for_each_operation_of_a_batch(mock: Mock) -> None:
     with Kvorum(mock().url, timeout=LONG, max_answer_bytes=200) as kv:
-        assert all(outcome.succeeded for outcome in kv.batch([Operation.put("k", 1), *map(Operation.get, "abcdef")]))
+        assert all(
+            outcome.succeeded
+            for outcome in kv.batch([Operation.put("k", 1), *map(Operation.get, "abcdef")])
+        )
 
 
 def test_a_slow_update_lets_others_pass_and_gets_a_longer_turn_after_a_conflict(mock: Mock) -> None:
@@ -363,9 +428,22 @@ def test_a_token_file_is_read_again(mock: Mock, tmp_path: Path) -> None:
     assert node.items[0]["authorization"] == "Bearer old"
 
 
-@pytest.mark.parametrize(("address", "token"), [
-    ("{}", "s3cret"), ("{}", "s3cret\nmore"), ("{}", lambda: "s3cret ü"), ("http://me:s3cret@{}", None), ("{}/?token=s3cret", None)])
+@pytest.mark.parametrize(
+    ("address", "token"),
+    [
+        ("{}", "s3cret"),
+        ("{}", "s3cret\nmore"),
+        ("{}", lambda: "s3cret ü"),
+        ("http://me:s3cret@{}", None),
+        ("{}/?token=s3cret", None),
+    ],
+)
 def test_no_error_shows_a_token(mock: Mock, address: str, token: str) -> None:
-    with pytest.raises((KvorumError, ValueError)) as failure, Kvorum(address.format(mock(413).url), token=token, timeout=LONG) as kv:
+    with (
+        pytest.raises((KvorumError, ValueError)) as failure,
+        Kvorum(address.format(mock(413).url), token=token, timeout=LONG) as kv,
+    ):
         kv.put("k", 1)
-    assert "s3cret" not in "".join(traceback.format_exception(failure.value)) + repr(vars(failure.value))
+    assert "s3cret" not in "".join(traceback.format_exception(failure.value)) + repr(
+        vars(failure.value)
+    )

@@ -19,9 +19,18 @@ from kvorum import AsyncKvorum, Kvorum, Operation, RejectedError
 def test_closing_lets_running_updates_and_batches_finish_but_takes_no_new_calls(mock: Mock) -> None:
     async def main() -> None:
         kv = AsyncKvorum(mock().url, timeout=LONG)
-        calls = kv.update("a", lambda old: old + 1), kv.batch([Operation.add("b")] * 3), kv.close(), kv.get("c")
+        calls = (
+            kv.update("a", lambda old: old + 1),
+            kv.batch([Operation.add("b")] * 3),
+            kv.close(),
+            kv.get("c"),
+        )
         updated, outcomes, _, late = await asyncio.gather(*calls, return_exceptions=True)
-        assert updated == 2 and isinstance(outcomes, list) and all(outcome.succeeded for outcome in outcomes)
+        assert (
+            updated == 2
+            and isinstance(outcomes, list)
+            and all(outcome.succeeded for outcome in outcomes)
+        )
         assert isinstance(late, RejectedError)
 
     asyncio.run(main())
@@ -43,7 +52,7 @@ def test_an_update_that_outlasts_the_closing_writes_nothing(mock: Mock) -> None:
 
 
 @pytest.mark.parametrize("kind", ["lock", "watch", "mirror"])
-def test_an_unclosed_client_lives_as_long_as_what_it_has_opened_and_then_ends_its_thread(mock: Mock, kind: str) -> None:
+def test_an_unclosed_client_lives_as_long_as_what_it_has_opened(mock: Mock, kind: str) -> None:
     def has_ended() -> bool:
         gc.collect()
         thread.join(0.2)
@@ -60,7 +69,7 @@ def test_an_unclosed_client_lives_as_long_as_what_it_has_opened_and_then_ends_it
     assert client()
     opened.close()
     del opened
-    until(has_ended)
+    until(lambda: has_ended() and not client())
 
 
 def test_a_forked_child_has_its_parents_endpoints_and_files(mock: Mock, tmp_path: Path) -> None:
@@ -77,5 +86,12 @@ else:
     node = mock()
     (tmp_path / "token").write_text("mine")
     shutil.copy(certifi.where(), tmp_path / "ca.pem")
-    child = subprocess.run([sys.executable, "-c", code, tmp_path, "http://" + node.url], capture_output=True, text=True, timeout=LONG)
-    assert (child.stdout, child.stderr) == ("1\n", "") and node.items[0]["authorization"] == "Bearer mine"
+    child = subprocess.run(
+        [sys.executable, "-c", code, tmp_path, "http://" + node.url],
+        capture_output=True,
+        text=True,
+        timeout=LONG,
+    )
+    assert (child.stdout, child.stderr) == ("1\n", "") and node.items[0][
+        "authorization"
+    ] == "Bearer mine"

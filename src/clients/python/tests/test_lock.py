@@ -1,11 +1,14 @@
 """Leases and fairness, against mock nodes."""
 
+import asyncio
+import gc
+import threading
 import time
 
 import pytest
 from conftest import LONG, Mock, problem, until
 
-from kvorum import Kvorum
+from kvorum import AsyncKvorum, Kvorum, UnavailableError
 
 
 def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
@@ -14,7 +17,11 @@ def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
     with Kvorum(node.url, timeout=2) as kv:
         lock = kv.lock("report", lease=1, margin=7)
         assert "not renewed in time" in lock.lost().result(LONG) and not lock.is_held()
-    assert (node.items[1]["ttl"], node.items[1]["ifNoneMatch"], node.items[2]["ifMatch"]) == ("8000ms", "*", "e")
+    assert (node.items[1]["ttl"], node.items[1]["ifNoneMatch"], node.items[2]["ifMatch"]) == (
+        "8000ms",
+        "*",
+        "e",
+    )
 
 
 def test_a_renewal_without_an_id_leaves_a_node_that_hangs_before_the_lease_ends(mock: Mock) -> None:
@@ -26,16 +33,98 @@ def test_a_renewal_without_an_id_leaves_a_node_that_hangs_before_the_lease_ends(
     assert two.items[0]["value"]["renewed"]
 
 
-def test_a_client_that_keeps_a_lock_busy_pauses_for_longer_than_others_poll(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_client_that_keeps_a_lock_busy_pauses_for_longer_than_others_poll(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def waits_for_its_turn() -> bool:
         begun = time.monotonic()
         for _ in range(2):
             kv.lock("report").close()
         return time.monotonic() - begun > 0.5
 
-    monkeypatch.setattr("kvorum._lock._LONGEST_TURN", 0.2)
+    monkeypatch.setattr("kvorum._lease._LONGEST_TURN", 0.2)
     node = mock()
     node.script = [node.free_lock]
     with Kvorum(node.url, timeout=LONG) as kv:
         until(waits_for_its_turn)
-        until(lambda: not kv._runner().client._transport.busy_locks)
+
+
+def test_a_lock_object_is_entered_only_once_and_only_while_it_is_held(mock: Mock) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        with kv.lock("report") as lock:
+            pytest.raises(RuntimeError, lock.__enter__).match("already used")
+            assert lock.is_held()
+        closed = kv.lock("report")
+        closed.close()
+        pytest.raises(RuntimeError, closed.__enter__)
+        lost = kv.lock("report")
+    pytest.raises(UnavailableError, lost.__enter__).match("was lost")
+
+
+def test_a_task_that_lost_a_shared_lock_does_not_release_its_successors(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            shared = kv.lock("report", lease=600)
+            async with shared as first:
+                node.stored.clear()
+                second = await asyncio.create_task(shared.__aenter__())
+            assert not first.is_held() and second.is_held() and node.stored
+
+    node = mock("store")
+    asyncio.run(main())
+
+
+def test_a_dropped_lock_is_not_renewed_unless_it_was_only_tried(mock: Mock) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        assert kv.try_lock("tried", lease=4)
+        lost = kv.lock("dropped").lost()
+        gc.collect()
+        assert "garbage-collected" in lost.result(LONG)
+        until(lambda: node.stored["lock:tried"]["value"]["renewed"])
+
+
+def test_a_cancelled_acquisition_is_released_even_if_its_write_lands_late(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+            acquiring = asyncio.create_task(kv.try_lock("report", at_least=600))
+            await asyncio.to_thread(until, lambda: len(node.items) == 2)
+            acquiring.cancel()
+            await asyncio.wait([acquiring])
+            node.apply(node.items[1])
+            assert node.stored
+
+    node = mock()
+    node.script = ["store", node.hang, "store"]
+    asyncio.run(main())
+    assert not node.stored
+
+
+def test_a_cancelled_release_is_completed_and_keeps_the_minimum_hold(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+            lock = await kv.lock("report", at_least=600)
+            node.script = [node.hang, "store"]
+            closing = asyncio.create_task(lock.close())
+            await asyncio.to_thread(until, lambda: len(node.script) == 1)
+            while closing.cancel():
+                await asyncio.sleep(0)
+
+    node = mock("store")
+    asyncio.run(main())
+    assert node.stored["lock:report"]["value"]["released"]
+
+
+def test_a_renewal_does_not_wait_for_a_connection(mock: Mock) -> None:
+    node = mock("store")
+    renewed = threading.Event()
+    with (
+        Kvorum(node.url, timeout=2 * LONG, connections=1, retry_writes=False) as kv,
+        kv.lock("report", lease=4),
+    ):
+        node.script = [lambda: (node.items[-1]["key"] != "k" or renewed.wait()) and "store"]
+        threading.Thread(target=kv.put, args=["k", 1]).start()
+        until(lambda: node.stored["lock:report"]["value"]["renewed"])
+        assert "k" not in node.stored
+        renewed.set()

@@ -1,15 +1,18 @@
 """Against the real nodes that .ci/languages starts."""
 
 import asyncio
+import http.client
+import json
 import os
 import signal
 import subprocess
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 from conftest import LONG, until
@@ -26,23 +29,54 @@ from kvorum import (
     UnavailableError,
 )
 
-if TYPE_CHECKING:
-    from typing_extensions import assert_type
-
-    # The blocking client's methods are derived, and mypy must not lose their types on the way.
-    assert_type(Kvorum().add("key"), int)
-
-KEYS = [".", "..", "a/../b", "/", "//x//", "100%", "%2F", "a?b#c", "a+b c", "Grüße 😀", "line\nbreak\u2028", "\0"]
+KEYS = [
+    ".",
+    "..",
+    "a/../b",
+    "/",
+    "//x//",
+    "100%",
+    "%2F",
+    "a?b#c",
+    "a+b c",
+    "Grüße 😀",
+    "line\nbreak\u2028",
+    "\0",
+]
 
 
 def program(code: str, *arguments: str) -> "subprocess.Popen[str]":
-    start = "import os, sys, threading, kvorum\nkv = kvorum.Kvorum(os.environ['TEST_NODES'], timeout=30)\nkey = sys.argv[1]\n"
+    start = """
+import os, sys, threading, kvorum
+kv = kvorum.Kvorum(os.environ["TEST_NODES"], timeout=30)
+key = sys.argv[1]
+"""
     pipe = subprocess.PIPE
-    return subprocess.Popen([sys.executable, "-c", start + code, *arguments], stdin=pipe, stdout=pipe, stderr=pipe, text=True)
+    return subprocess.Popen(
+        [sys.executable, "-c", start + code, *arguments],
+        stdin=pipe,
+        stdout=pipe,
+        stderr=pipe,
+        text=True,
+    )
 
 
-@pytest.mark.parametrize("value", ["", "Grüße\u2028\n", b"", b"text", bytes(range(256)) * 4096, 2**63, 1.5, True, None, {"a": [1, None]}],
-                         ids=lambda value: repr(value)[:20])
+@pytest.mark.parametrize(
+    "value",
+    [
+        "",
+        "Grüße\u2028\n",
+        b"",
+        b"text",
+        bytes(range(256)) * 4096,
+        2**63,
+        1.5,
+        True,
+        None,
+        {"a": [1, None]},
+    ],
+    ids=lambda value: repr(value)[:20],
+)
 def test_a_value_comes_back_with_its_type(kv: Kvorum, key: str, value: object) -> None:
     assert kv.put(key, value).value == value
     for found in kv.get(key, "missing"), next(kv.entries(key)).value, kv.take(key, "missing"):
@@ -62,10 +96,20 @@ def test_any_key_works(kv: Kvorum, name: str) -> None:
 
 def test_bad_input_is_refused_before_anything_is_written(kv: Kvorum, key: str) -> None:
     options: dict[str, Any]
-    for options in {"if_match": None}, {"ifmatch": "x"}, {"ttl": 0}, {"ttl": 1, "keep_ttl": True}, {"expires": datetime(2040, 1, 1)}:
+    for options in (
+        {"if_match": None},
+        {"ifmatch": "x"},
+        {"ttl": 0},
+        {"ttl": True},
+        {"ttl": float("inf")},
+        {"ttl": 1, "keep_ttl": True},
+        {"expires": datetime(2040, 1, 1)},
+    ):
         pytest.raises((TypeError, ValueError), kv.put, key, 1, **options)
     pytest.raises(ValueError, kv.put, key, float("nan"))
     pytest.raises(ValueError, kv.watch, "", exact=True)
+    options = {"ifmatch": "x"}
+    pytest.raises(TypeError, kv.delete, key, **options)
     mixed: list[Any] = [Operation.put(key, 1), key]
     pytest.raises(TypeError, kv.batch, mixed)
     for name in "", "x" * 1025, "\ud800":
@@ -102,7 +146,11 @@ def test_counters_are_exact_and_bounded(kv: Kvorum, key: str) -> None:
 
 def test_a_write_beyond_its_quota_is_reported_as_refused(kv: Kvorum) -> None:
     kv.batch(Operation.put(f"full:{number}", "x") for number in range(30))
-    until(lambda: not kv.batch([Operation.put("full:" + os.urandom(8).hex(), "x", w="all")])[0].succeeded)
+    until(
+        lambda: (
+            not kv.batch([Operation.put("full:" + os.urandom(8).hex(), "x", w="all")])[0].succeeded
+        )
+    )
     with pytest.raises(RejectedError, match="quota") as failure:
         kv.add("full:counter")
     assert failure.value.code == "quota_exceeded" and failure.value.request_id
@@ -134,25 +182,45 @@ def test_update_keeps_the_expiry_and_type_and_retries_a_conflict(kv: Kvorum, key
     assert kv.update(key, lambda old: old) == b"b!"
     # A read's round can change the timestamp, but only a write changes the ETag.
     after = kv.get_entry(key)
-    assert after and (after.etag, after.value, after.expires, after.content_type) == (entry.etag, b"b!", end, "image/png")
+    assert after and (after.etag, after.value, after.expires, after.content_type) == (
+        entry.etag,
+        b"b!",
+        end,
+        "image/png",
+    )
     assert kv.update(key, lambda old: DELETE) is None and kv.get(key) is None
 
 
 def test_a_large_batch_and_a_list_of_several_pages(kv: Kvorum, key: str) -> None:
     names = [f"{key}{number:04}" for number in range(1100)]
-    assert all(outcome.succeeded for outcome in kv.batch(Operation.put(name, name) for name in names))
-    assert list(kv.keys(key)) == names and [entry.value for entry in kv.entries(key, after=names[5])] == names[6:]
-    outcomes = kv.batch([Operation.add(key, 2), Operation.add(names[0]), Operation.take(key), Operation.get(key)])
-    assert [outcome.failure.code if outcome.failure else outcome.entry and outcome.entry.value for outcome in outcomes] == [
-        2, "not_a_number", 2, None]
+    assert all(
+        outcome.succeeded for outcome in kv.batch(Operation.put(name, name) for name in names)
+    )
+    assert (
+        list(kv.keys(key)) == names
+        and [entry.value for entry in kv.entries(key, after=names[5])] == names[6:]
+    )
+    outcomes = kv.batch(
+        [Operation.add(key, 2), Operation.add(names[0]), Operation.take(key), Operation.get(key)]
+    )
+    assert [
+        outcome.failure.code if outcome.failure else outcome.entry and outcome.entry.value
+        for outcome in outcomes
+    ] == [2, "not_a_number", 2, None]
 
 
 def test_a_batch_goes_on_after_values_that_are_too_large(kv: Kvorum, key: str) -> None:
     outcomes = kv.batch(Operation.put(key, "x" * size) for size in (2 << 20, 20 << 20, 1))
-    assert [outcome.failure and outcome.failure.code for outcome in outcomes] == ["too_large", "too_large", None]
+    assert [outcome.failure and outcome.failure.code for outcome in outcomes] == [
+        "too_large",
+        "too_large",
+        None,
+    ]
 
 
-def test_a_watch_resumes_from_an_id_and_ends_when_another_thread_closes_it(kv: Kvorum, key: str) -> None:
+def test_a_watch_resumes_from_an_id_and_ends_when_another_thread_closes_it(
+    kv: Kvorum, key: str
+) -> None:
     with kv.watch(key, all_events=True) as watch:
         since = next(watch).id
     kv.put(key, 1)
@@ -179,7 +247,12 @@ def test_a_lock_excludes_others_renews_itself_and_tells_of_its_loss(kv: Kvorum, 
 
 
 def test_a_paused_holder_knows_of_its_loss_at_once(kv: Kvorum, key: str) -> None:
-    code = "lock = kv.lock(key, lease=1, margin=0.1)\nprint(flush=True)\ninput()\nprint(lock.is_held(), lock.lost().result())"
+    code = """
+lock = kv.lock(key, lease=1, margin=0.1)
+print(flush=True)
+input()
+print(lock.is_held(), lock.lost().result())
+"""
     with program(code, key) as holder:
         assert holder.stdout and holder.stdin and holder.stdout.readline()
         holder.send_signal(signal.SIGSTOP)
@@ -189,10 +262,15 @@ def test_a_paused_holder_knows_of_its_loss_at_once(kv: Kvorum, key: str) -> None
             lock = kv.lock(key, max_wait=LONG)
         finally:
             holder.send_signal(signal.SIGCONT)
-        assert holder.communicate(timeout=LONG)[0].startswith("False The lease was not renewed") and lock.is_held()
+        assert (
+            holder.communicate(timeout=LONG)[0].startswith("False The lease was not renewed")
+            and lock.is_held()
+        )
 
 
-def test_a_forked_child_has_its_own_connections_and_ids_and_not_its_parents_lock(kv: Kvorum, key: str) -> None:
+def test_a_forked_child_has_its_own_connections_and_ids_and_not_its_parents_lock(
+    kv: Kvorum, key: str
+) -> None:
     code = """
 import warnings; warnings.simplefilter("ignore")
 with kv.lock(key) as lock, kv.mirror(key) as mirror:
@@ -232,8 +310,13 @@ def test_asyncio(nodes: str, key: str) -> None:
     async def main() -> None:
         async with AsyncKvorum(nodes, timeout=LONG) as kv:
             changed: asyncio.Queue[str] = asyncio.Queue()
-            async with kv.mirror(key, on_change=lambda name, _: changed.put(name)) as mirror, kv.lock(key) as lock:
-                assert sorted(await asyncio.gather(*[kv.add(key) for _ in range(100)])) == list(range(1, 101))
+            async with (
+                kv.mirror(key, on_change=lambda name, _: changed.put(name)) as mirror,
+                kv.lock(key) as lock,
+            ):
+                assert sorted(await asyncio.gather(*[kv.add(key) for _ in range(100)])) == list(
+                    range(1, 101)
+                )
                 assert await kv.update(key, double) == 200 and await kv.try_lock(key) is None
                 while mirror.get(key) != 200:
                     await asyncio.wait_for(changed.get(), LONG)
@@ -256,12 +339,21 @@ def test_siblings_are_merged_with_their_context(key: str) -> None:
         entry = kv.get_entry(key)
         assert entry and sorted(entry.siblings) == ["a", "b"]
         kv.put(key, "ab", context=entry.context)
-        assert kv.get(key) == "ab" and pytest.raises(RejectedError, kv.add, key).value.code == "needs_lww"
+        assert (
+            kv.get(key) == "ab"
+            and pytest.raises(RejectedError, kv.add, key).value.code == "needs_lww"
+        )
 
 
 def test_tls_tokens_and_certificates(key: str) -> None:
     node, files = os.environ["TEST_SECURED"], Path(os.environ["TEST_FILES"])
-    with Kvorum(node, authorities=files / "ca.pem", token_file=files / "token", timeout=LONG, connect_timeout=LONG) as kv:
+    with Kvorum(
+        node,
+        authorities=files / "ca.pem",
+        token_file=files / "token",
+        timeout=LONG,
+        connect_timeout=LONG,
+    ) as kv:
         assert kv.add("app/" + key) == 1 and kv.mirror("app/" + key)["app/" + key] == 1
         assert pytest.raises(RejectedError, kv.put, key, 1).value.code == "forbidden"
         assert pytest.raises(RejectedError, kv.watch, key).value.code == "forbidden"
@@ -274,3 +366,65 @@ def test_tls_tokens_and_certificates(key: str) -> None:
     with Kvorum("https://" + node, timeout=LONG) as kv:
         pytest.raises(UnavailableError, kv.put, key, 1).match("certificate")
     pytest.raises(ValueError, Kvorum, node, authorities=files / "token").match("PEM")
+
+
+def test_update_keeps_the_digits_of_numbers_that_it_does_not_change(
+    kv: Kvorum, nodes: str, key: str
+) -> None:
+    def ask(method: str, query: str, body: str | None = None) -> str:
+        address = nodes.split()[0].removeprefix("http://")
+        with closing(http.client.HTTPConnection(address, timeout=LONG)) as connection:
+            connection.request(
+                method, f"/kv/{key}{query}", body, {"Content-Type": "application/json"}
+            )
+            return connection.getresponse().read().decode()
+
+    def move(old: dict[str, Any]) -> dict[str, Any]:
+        assert type(old["a"]) is float
+        return {"moved": old["a"], "b": old["b"][::-1], "c": old["c"] + 1}
+
+    ask("PUT", "", '{"value":{"a":1.123456789012345678,"b":[0.1,0.10,1e400],"c":1.50}}')
+    kv.update(key, move)
+    kv.update(key, lambda old: json.loads(json.dumps(old)) | {7: 0.1})
+    assert (
+        ask("GET", "?raw=true")
+        == '{"moved":1.123456789012345678,"b":[1e400,0.10,0.1],"c":2.5,"7":0.1}'
+    )
+
+
+def test_each_call_of_a_burst_gets_its_own_result(nodes: str, key: str) -> None:
+    async def main() -> list[Any]:
+        async with AsyncKvorum(nodes, timeout=LONG) as kv:
+            puts = [kv.put(f"{key}{number}" if number else "", number) for number in numbers]
+            gets = [kv.get(f"{key}{number}") for number in numbers]
+            return await asyncio.gather(*puts, *gets, return_exceptions=True)
+
+    numbers = range(-100, 100)
+    results = asyncio.run(main())
+    assert isinstance(results[100], RejectedError)
+    assert results[200:] == [number or None for number in numbers]
+
+
+def test_an_empty_list_of_a_pattern_warns(
+    kv: Kvorum, key: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    assert not list(kv.keys(key)) and not caplog.text
+    assert not list(kv.keys(key + "*")) and "not a pattern" in caplog.text
+
+
+def test_large_values_travel_over_tls(key: str) -> None:
+    async def read() -> object:
+        async with AsyncKvorum(node, **settings) as kv:
+            return await kv.get("app/" + key)
+
+    node, files = os.environ["TEST_SECURED"], Path(os.environ["TEST_FILES"])
+    settings: dict[str, Any] = {
+        "authorities": files / "ca.pem",
+        "token_file": files / "token",
+        "timeout": LONG,
+        "connect_timeout": LONG,
+    }
+    value = bytes(range(256)) * 2000
+    with Kvorum(node, **settings) as kv:
+        kv.put("app/" + key, value)
+        assert kv.get("app/" + key) == value == asyncio.run(read())

@@ -1,4 +1,4 @@
-"""Programs that were written against a release keep working. The files in released/ never change."""
+"""Programs written against a release keep working. The files in released/ never change."""
 
 import dataclasses
 import inspect
@@ -18,8 +18,14 @@ DECLARATION = re.compile(r"(async )?(\w+)(?: extends (\w+)|\.(\w+)(?:\((.*)\))?)
 
 def check_parameters(function: Callable[..., object], released: str) -> None:
     positional, _, keywords = (re.findall(r"[^, ]+", part) for part in released.partition("*"))
-    parameters = [each for each in inspect.signature(function).parameters.values() if each.name != "self"]
-    current = [str(each.replace(annotation=each.empty)) for each in parameters if each.kind is each.POSITIONAL_OR_KEYWORD]
+    parameters = [
+        each for each in inspect.signature(function).parameters.values() if each.name != "self"
+    ]
+    current = [
+        str(each.replace(annotation=each.empty))
+        for each in parameters
+        if each.kind is each.POSITIONAL_OR_KEYWORD
+    ]
     assert current[: len(positional)] == positional
     signature = inspect.Signature(parameters)
     signature.bind(*positional)
@@ -39,7 +45,9 @@ def test_a_released_declaration_still_holds(declaration: str) -> None:
         assert inspect.iscoroutinefunction(getattr(owner, member)) == bool(is_async)
         check_parameters(getattr(owner, member), parameters)
     elif member:
-        assert hasattr(owner, member) or member in [field.name for field in dataclasses.fields(owner)]
+        assert hasattr(owner, member) or member in [
+            field.name for field in dataclasses.fields(owner)
+        ]
 
 
 def test_errors_and_locks_have_their_released_attributes(mock: Mock) -> None:

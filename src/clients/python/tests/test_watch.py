@@ -4,7 +4,7 @@ import pytest
 from conftest import LONG, Mock, event, problem, until
 
 from kvorum import Entry, Kvorum, MirrorStatus, RejectedError, UnavailableError
-from kvorum._watch import EventParser
+from kvorum._events import EventParser
 
 TEXT = "Grüße \u0085 \u2028 \u2029 😀"
 
@@ -15,10 +15,15 @@ def put(key: str, value: object = 1) -> bytes:
 
 @pytest.mark.parametrize("line_end", [b"\n", b"\r\n", b"\r"])
 def test_events_are_split_only_at_line_ends_wherever_the_stream_is_cut(line_end: bytes) -> None:
-    stream = (b": hello\nretry: 1000\n\n" + event("put", {"value": TEXT}) + event("synced", id="7")).replace(b"\n", line_end)
+    stream = (
+        b": hello\nretry: 1000\n\n" + event("put", {"value": TEXT}) + event("synced", id="7")
+    ).replace(b"\n", line_end)
     for cut in range(1, len(stream)):
         parser = EventParser(1000)
-        assert [*parser.add(stream[:cut]), *parser.add(stream[cut:])] == [("put", {"value": TEXT}, None), ("synced", {}, "7")]
+        assert [*parser.add(stream[:cut]), *parser.add(stream[cut:])] == [
+            ("put", {"value": TEXT}, None),
+            ("synced", {}, "7"),
+        ]
 
 
 def test_an_event_has_a_limit() -> None:
@@ -26,15 +31,28 @@ def test_an_event_has_a_limit() -> None:
         list(EventParser(10).add(b"data: 1234\ndata: 123"))
 
 
-def test_a_watch_resumes_from_its_last_id_after_half_an_event_and_a_proxys_error(mock: Mock) -> None:
+def test_a_watch_resumes_from_its_last_id_after_half_an_event_and_a_proxys_error(
+    mock: Mock,
+) -> None:
     one, two, three = mock(), mock(), mock()
     one.send(event("synced", id="7"), event("unknown"), put("a", TEXT), put("half")[:-1], None)
     two.send(502)
-    three.send(event("delete", {"key": "a"}), event("resync", id="8"), event("synced", id="9"), event("synced", id="10"), put("b"))
+    three.send(
+        event("delete", {"key": "a"}),
+        event("resync", id="8"),
+        event("synced", id="9"),
+        event("synced", id="10"),
+        put("b"),
+    )
     with Kvorum(one.url, two.url, three.url, timeout=LONG) as kv, kv.watch("a b/") as watch:
         events = [next(watch) for _ in range(5)]
     assert [(each.type, each.key, each.value) for each in events] == [
-        ("put", "a", TEXT), ("delete", "a", None), ("resync", None, None), ("synced", None, None), ("put", "b", 1)]
+        ("put", "a", TEXT),
+        ("delete", "a", None),
+        ("resync", None, None),
+        ("synced", None, None),
+        ("put", "b", 1),
+    ]
     assert three.watches == [("/kv?prefix=a%20b%2F&watch=true&values=true", "7")]
 
 
@@ -45,32 +63,43 @@ def test_a_watch_that_cannot_begin_fails(mock: Mock) -> None:
         kv.watch(timeout=0.2)
 
 
-def test_a_mirror_leaves_a_frozen_node_and_drops_the_keys_that_a_resync_does_not_name(mock: Mock) -> None:
+def test_a_mirror_leaves_a_frozen_node_and_drops_the_keys_that_a_resync_does_not_name(
+    mock: Mock,
+) -> None:
     one, two = mock(), mock()
     one.send(event("resync", id="1"), put("a"), put("b"), event("synced", id="2"))
     two.send(event("resync", id="3"), put("a"), put("c"), event("synced", id="4"))
     changes: list[tuple[str, Entry | None]] = []
     statuses: list[MirrorStatus] = []
     with Kvorum(one.url, two.url, timeout=LONG) as kv:
-        mirror = kv.mirror(on_change=lambda key, entry: changes.append((key, entry)), on_status=statuses.append)
+        mirror = kv.mirror(
+            on_change=lambda key, entry: changes.append((key, entry)), on_status=statuses.append
+        )
         assert dict(mirror) == {"a": 1, "b": 1} and mirror.is_current()
         one.awake.clear()
         until(lambda: len(statuses) == 2)
-    assert [(status.is_current, "unhealthy" in status.reason) for status in statuses] == [(False, True), (True, False)]
+    assert [(status.is_current, "unhealthy" in status.reason) for status in statuses] == [
+        (False, True),
+        (True, False),
+    ]
     assert [(key, entry and entry.value) for key, entry in changes] == [("c", 1), ("b", None)]
     assert dict(mirror.items()) == {"a": 1, "c": 1} and mirror.status().has_ended
 
 
 def test_a_mirror_outlives_a_failing_listener_but_not_an_error_event(mock: Mock) -> None:
     node = mock()
-    node.send(event("synced", id="1"), put("a"), put("b"), event("error", problem(403, "forbidden")))
+    node.send(
+        event("synced", id="1"), put("a"), put("b"), event("error", problem(403, "forbidden"))
+    )
     with Kvorum(node.url, timeout=LONG) as kv:
         mirror = kv.mirror(on_change=lambda *_: 1 / 0)
         until(lambda: mirror.status().has_ended)
     assert list(mirror) == ["a", "b"] and "forbidden" in mirror.status().reason
 
 
-def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(mock: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
     seconds = [1000.0]
     monkeypatch.setattr("kvorum._mirror.now", lambda: sum(seconds))
     statuses: list[MirrorStatus] = []
@@ -79,9 +108,13 @@ def test_a_mirror_is_not_current_while_its_events_wait_behind_a_slow_listener(mo
     with Kvorum(node.url, timeout=LONG) as kv:
         # Each change takes only a second longer than the time between a node's synced events.
         mirror = kv.mirror(on_change=lambda *_: seconds.append(4.5), on_status=statuses.append)
-        node.send(*[put("a", number) + event("synced", id="2") for number in range(16)], put("a", "last"))
+        node.send(
+            *[put("a", number) + event("synced", id="2") for number in range(16)], put("a", "last")
+        )
         until(lambda: len(seconds) == 18)
-        assert [(status.is_current, "slow listener" in status.reason) for status in statuses] == [(False, True)]
+        assert [(status.is_current, "slow listener" in status.reason) for status in statuses] == [
+            (False, True)
+        ]
         assert not mirror.is_current()
 
         def catches_up() -> bool:
@@ -96,7 +129,9 @@ def test_a_mirror_hands_out_copies(mock: Mock) -> None:
     node = mock()
     node.send(event("synced", id="1"), put("a", [[1]]), put("b"))
     with Kvorum(node.url, timeout=LONG) as kv:
-        mirror = kv.mirror(on_change=lambda key, entry: key == "a" and entry and entry.value[0].append("listener"))
+        mirror = kv.mirror(
+            on_change=lambda key, entry: key == "a" and entry and entry.value[0].append("listener")
+        )
         until(lambda: "b" in mirror)
     entry = mirror.get_entry("a")
     assert entry
@@ -110,3 +145,16 @@ def test_a_mirror_has_a_limit(mock: Mock) -> None:
     node.send(event("resync", id="1"), put("a", "x" * 5000), event("synced", id="2"))
     with Kvorum(node.url, timeout=LONG) as kv, pytest.raises(RejectedError, match="max_bytes"):
         kv.mirror(max_bytes=5000)
+
+
+def test_reading_a_mirror_that_is_far_behind_warns_once(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    node = mock()
+    node.send(put("a"), event("synced", id="1"))
+    with Kvorum(node.url, timeout=LONG) as kv:
+        mirror = kv.mirror()
+        assert mirror["a"] == 1 and not caplog.text
+        monkeypatch.setattr("kvorum._mirror.now", lambda: float("inf"))
+        assert mirror["a"] == mirror.get("a") == 1
+    assert caplog.text.count("may serve old values") == 1

@@ -1,0 +1,501 @@
+"""The client for asyncio."""
+
+import asyncio
+import ssl
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
+from datetime import datetime
+from typing import Any
+
+from typing_extensions import Self, Unpack
+
+from ._bulk import Listing, run_batch
+from ._deadline import DEFAULT_TIMEOUT
+from ._errors import ConditionFailedError, LockHeldError
+from ._io.event_loop import AsyncioRuntime
+from ._lease import Lease
+from ._lock import AsyncFencedLock
+from ._mirror import Mirror, MirrorOptions, MirrorState, MirrorStatus
+from ._opening import Opening, OpeningWatch
+from ._operations import UNSET, IgnoredByDelete, IgnoredByExpire, Operation, Outcome, Quorum, Unset
+from ._session import Session
+from ._settings import File, Settings
+from ._time import Duration
+from ._update import Update
+from ._values import Entry
+from ._watch import AsyncWatch, EventQueue
+
+
+class AsyncKvorum:
+    """A client of a Kvorum cluster for one event loop, with the settings and methods of Kvorum.
+
+    A cancelled write may have been applied.
+    """
+
+    def __init__(
+        self,
+        *endpoints: str | Iterable[str],
+        timeout: Duration = DEFAULT_TIMEOUT,
+        connect_timeout: Duration = 1,
+        token: str | Callable[[], str | Awaitable[str]] | None = None,
+        token_file: File | None = None,
+        authorities: File | None = None,
+        certificate: File | tuple[File, File] | None = None,
+        ssl_context: ssl.SSLContext | None = None,
+        connections: int = 32,
+        wait_queue: int = 10_000,
+        retry_writes: bool = True,
+        max_answer_bytes: int = 128 << 20,
+    ) -> None:
+        self._settings = Settings(
+            endpoints,
+            timeout=timeout,
+            connect_timeout=connect_timeout,
+            token=token,
+            token_file=token_file,
+            authorities=authorities,
+            certificate=certificate,
+            ssl_context=ssl_context,
+            connections=connections,
+            wait_queue=wait_queue,
+            retry_writes=retry_writes,
+            max_answer_bytes=max_answer_bytes,
+        )
+        self._bound: tuple[asyncio.AbstractEventLoop, Session] | None = None
+
+    async def get(
+        self,
+        key: str,
+        default: Any = None,
+        *,
+        r: Quorum | None = None,
+        linearizable: bool = False,
+        timeout: Duration | None = None,
+    ) -> Any:
+        """Returns the key's value, or `default` if it has none."""
+        entry = await self._call(Operation.get(key, r=r, linearizable=linearizable), timeout)
+        return entry.value if entry else default
+
+    async def get_entry(
+        self,
+        key: str,
+        *,
+        r: Quorum | None = None,
+        linearizable: bool = False,
+        timeout: Duration | None = None,
+    ) -> Entry | None:
+        """Returns the key's value with its ETag and expiry, or None."""
+        return await self._call(Operation.get(key, r=r, linearizable=linearizable), timeout)
+
+    async def put(
+        self,
+        key: str,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> Entry:
+        """Writes a value. It never expires unless `ttl`, `expires` or `keep_ttl` is set.
+
+        Raises ConditionFailedError if `if_match`, `if_absent` or `if_present` is not met.
+        """
+        operation = Operation.put(
+            key,
+            value,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        entry = await self._call(operation, timeout)
+        assert entry
+        return entry
+
+    async def put_if_absent(
+        self,
+        key: str,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> bool:
+        """Writes only if the key has no value, and returns whether it did."""
+        operation = Operation.put(
+            key,
+            value,
+            if_absent=True,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        return await self._call_conditional(operation, timeout)
+
+    async def replace(
+        self,
+        key: str,
+        etag: str | None,
+        value: object,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        context: str | None = None,
+        content_type: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> bool:
+        """Writes only if the value still has this ETag, and returns whether it did."""
+        operation = Operation.put(
+            key,
+            value,
+            if_match=etag,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            context=context,
+            content_type=content_type,
+            w=w,
+        )
+        return await self._call_conditional(operation, timeout)
+
+    async def remove(self, key: str, etag: str | None, *, timeout: Duration | None = None) -> bool:
+        """Deletes only if the value still has this ETag, and returns whether it did."""
+        return await self._call_conditional(Operation.delete(key, if_match=etag), timeout)
+
+    async def delete(
+        self,
+        key: str,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> None:
+        """Deletes a key. Deleting a missing key succeeds."""
+        operation = Operation.delete(
+            key,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            w=w,
+            **ignored,
+        )
+        await self._call(operation, timeout)
+
+    async def expire(
+        self,
+        key: str,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByExpire],
+    ) -> bool:
+        """Sets the expiry to `ttl` or `expires`, or removes it if there is neither.
+
+        Returns False if the key has no value.
+        """
+        operation = Operation.expire(
+            key,
+            ttl=ttl,
+            expires=expires,
+            keep_ttl=keep_ttl,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            w=w,
+            **ignored,
+        )
+        return await self._call(operation, timeout) is not None
+
+    async def add(
+        self,
+        key: str,
+        amount: int = 1,
+        *,
+        min: int | None = None,
+        max: int | None = None,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> int:
+        """Adds atomically, and returns the sum. A missing key counts as 0.
+
+        Raises ConditionFailedError if the sum would be beyond `min` or `max`.
+        """
+        operation = Operation.add(key, amount, min=min, max=max, ttl=ttl, expires=expires, w=w)
+        entry = await self._call(operation, timeout)
+        assert entry
+        return int(entry.value)
+
+    async def take(
+        self,
+        key: str,
+        default: Any = None,
+        *,
+        if_match: str | None | Unset = UNSET,
+        if_absent: bool = False,
+        if_present: bool = False,
+        context: str | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+        **ignored: Unpack[IgnoredByDelete],
+    ) -> Any:
+        """Deletes a key and returns its value, which only one caller gets. Others get `default`."""
+        operation = Operation.take(
+            key,
+            if_match=if_match,
+            if_absent=if_absent,
+            if_present=if_present,
+            context=context,
+            w=w,
+            **ignored,
+        )
+        entry = await self._call(operation, timeout)
+        return entry.value if entry else default
+
+    async def update(
+        self,
+        key: str,
+        change: Callable[[Any], Any],
+        default: Any = None,
+        *,
+        ttl: Duration | None = None,
+        expires: datetime | None = None,
+        w: Quorum | None = None,
+        timeout: Duration | None = None,
+    ) -> Any:
+        """Changes a value atomically, and returns the new one. It keeps its expiry by default.
+
+        `change` gets the value, or `default` if there is none, and returns the new value or DELETE.
+        It may be a coroutine function, and can run several times.
+        """
+        update = Update(
+            self._session(), key, change, default, ttl=ttl, expires=expires, w=w, timeout=timeout
+        )
+        return await update.run()
+
+    async def batch(
+        self, operations: Iterable[Operation], *, timeout: Duration | None = None
+    ) -> list[Outcome]:
+        """Runs any number of operations, and returns their outcomes in order.
+
+        It is not a transaction. It is sent in parts, and the timeout is for each part.
+        """
+        seconds = self._settings.resolve_timeout(timeout)
+        return await run_batch(self._session(), list(operations), seconds)
+
+    def entries(
+        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+    ) -> AsyncIterator[Entry]:
+        """Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page."""
+        return self._list(prefix, after=after, values=True, timeout=timeout)
+
+    def keys(
+        self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None
+    ) -> AsyncIterator[str]:
+        """Like entries(), without the values."""
+        entries = self._list(prefix, after=after, values=False, timeout=timeout)
+        return (entry.key async for entry in entries)
+
+    def watch(
+        self,
+        prefix: str = "",
+        *,
+        exact: bool = False,
+        state: bool = False,
+        values: bool = True,
+        since: str | None = None,
+        all_events: bool = False,
+        timeout: Duration | None = None,
+    ) -> OpeningWatch:
+        """Watches the keys with this prefix. Iterate at once, or await the watch's beginning.
+
+        Args:
+            exact: Watch one key instead of a prefix.
+            state: Begin with the existing keys.
+            values: Include the values.
+            since: Resume after the event with this id.
+            all_events: Also yield each `synced` and `stale`.
+        """
+        seconds = self._settings.resolve_timeout(timeout)
+
+        async def open_watch() -> AsyncWatch:
+            queue = EventQueue(
+                self._session(),
+                prefix,
+                exact=exact,
+                state=state,
+                values=values,
+                since=since,
+                all_events=all_events,
+            )
+            await queue.open(seconds)
+            return AsyncWatch(queue)
+
+        return OpeningWatch(open_watch)
+
+    def mirror(
+        self,
+        prefix: str = "",
+        *,
+        on_change: Callable[[str, Entry | None], object] | None = None,
+        on_status: Callable[[MirrorStatus], object] | None = None,
+        max_bytes: int = 256 << 20,
+        timeout: Duration | None = None,
+    ) -> Opening[Mirror]:
+        """Keeps a local copy of the keys with this prefix. It opens once it is complete.
+
+        The listeners run one at a time, and may be coroutine functions.
+        """
+        options = MirrorOptions(
+            prefix=prefix,
+            on_change=on_change,
+            on_status=on_status,
+            max_bytes=max_bytes,
+            timeout=self._settings.resolve_timeout(timeout),
+        )
+
+        async def open_mirror() -> Mirror:
+            state = MirrorState(self._session(), options)
+            await state.open()
+            return Mirror(state)
+
+        return Opening(open_mirror)
+
+    def lock(
+        self,
+        name: str,
+        *,
+        max_wait: Duration | None = None,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> Opening[AsyncFencedLock]:
+        """Acquires the lock in the key lock:NAME, and renews it in the background.
+
+        Args:
+            max_wait: When to raise LockHeldError. By default 10 seconds, or 0 with `at_least`.
+            lease: How long the lock stays valid without a renewal.
+            margin: How much longer others wait for a lock that was not released.
+            at_least: How long the lock stays taken even if it is released earlier.
+            holder: The description that others see. By default, the process and the host.
+        """
+
+        async def acquire() -> AsyncFencedLock:
+            session = self._session()
+            lost: asyncio.Future[str] = asyncio.get_running_loop().create_future()
+            acquisition = Lease(
+                session,
+                name,
+                max_wait=max_wait,
+                lease=lease,
+                margin=margin,
+                at_least=at_least,
+                holder=holder,
+                on_lost=lost.set_result,
+            )
+            try:
+                await acquisition.acquire()
+            except BaseException as error:
+                await acquisition.abandon(session, error)
+                raise
+            return AsyncFencedLock(acquisition, lost, session)
+
+        return Opening(acquire)
+
+    async def try_lock(
+        self,
+        name: str,
+        *,
+        max_wait: Duration | None = 0,
+        lease: Duration = 20,
+        margin: Duration = 10,
+        at_least: Duration = 0,
+        holder: str | None = None,
+    ) -> AsyncFencedLock | None:
+        """Like lock(), but returns None if the lock is held, and by default does not wait."""
+        try:
+            return await self.lock(
+                name,
+                max_wait=max_wait,
+                lease=lease,
+                margin=margin,
+                at_least=at_least,
+                holder=holder,
+            )
+        except LockHeldError:
+            return None
+
+    async def close(self) -> None:
+        """Waits for the calls in flight, and ends all watches and mirrors. Open locks expire."""
+        if not self._bound or not self._bound[0].is_closed():
+            await self._session().close()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exc_info: object) -> None:
+        await self.close()
+
+    def _session(self) -> Session:
+        running = asyncio.get_running_loop()
+        if not self._bound:
+            self._bound = (running, Session(self._settings, AsyncioRuntime(self._settings)))
+        loop, session = self._bound
+        if loop is not running:
+            raise RuntimeError(
+                "An AsyncKvorum belongs to the event loop of its first call. "
+                "Create one for each loop"
+            )
+        return session
+
+    async def _call(self, operation: Operation, timeout: Duration | None) -> Entry | None:
+        return await self._session().call(operation, self._settings.resolve_timeout(timeout))
+
+    async def _call_conditional(self, operation: Operation, timeout: Duration | None) -> bool:
+        try:
+            await self._call(operation, timeout)
+        except ConditionFailedError:
+            return False
+        return True
+
+    async def _list(
+        self, prefix: str, *, after: str | None, values: bool, timeout: Duration | None
+    ) -> AsyncIterator[Entry]:
+        seconds = self._settings.resolve_timeout(timeout)
+        listing = Listing(prefix, after=after, values=values, timeout=seconds)
+        while listing.has_more:
+            for entry in await listing.next_page(self._session()):
+                yield entry

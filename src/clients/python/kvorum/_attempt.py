@@ -1,0 +1,213 @@
+"""One attempt at one endpoint: the probe that may precede it, its request, and its results.
+
+Operations always travel as a batch, even alone. No proxy rewrites a key in a body, or repeats a
+POST.
+"""
+
+import json
+
+from ._endpoints import Endpoint
+from ._errors import (
+    MALFORMED,
+    KvorumError,
+    UnavailableError,
+    UnknownOutcomeError,
+    error_of_response,
+    too_large_error,
+)
+from ._http import Exchange
+from ._request import Request
+from ._time import now
+from ._transport import Transport
+from ._writes import is_unrepeatable
+
+# A smaller request says nothing about the bandwidth.
+LARGE_BYTES = 4096
+# The duration of a larger exchange says more about the network than about the node.
+_MAX_SAMPLED_BYTES = 16_000
+_WINDOW_PER_ITEM = 0.002
+# A node that told no time is asked again after this many seconds of silence.
+_TIME_PROBE_INTERVAL = 5
+_BATCH_HEADERS = {
+    "Content-Type": "application/x-ndjson",
+    "Accept": "application/x-ndjson",
+    "X-Kvorum-Buffer": "true",
+}
+
+
+class Attempt:
+    def __init__(
+        self,
+        transport: Transport,
+        endpoint: Endpoint,
+        requests: list[Request],
+        *,
+        headers: dict[str, str],
+        upload_time: float,
+        alternatives: list[Endpoint],
+    ) -> None:
+        self._transport = transport
+        self._network = transport.runtime.network
+        self.endpoint = endpoint
+        self._requests = requests
+        self._headers = headers
+        self._upload_time = upload_time
+        self._alternatives = alternatives
+        # The requests without a result, by their number in the batch.
+        self._unanswered = dict(enumerate(requests, start=1))
+        self._sent_bytes = 0
+        self._scanned_bytes = 0
+
+        self.has_ended = False
+        # Why requests need another attempt.
+        self.errors: list[KvorumError] = []
+        # A rejection of the whole batch that a new token or a smaller batch may remedy.
+        self.rejection: KvorumError | None = None
+        self._is_probing = self._needs_probe()
+        self.exchange = (
+            transport.create_probe(endpoint) if self._is_probing else self._create_exchange()
+        )
+
+    @property
+    def is_sent(self) -> bool:
+        return not self._is_probing and self.exchange.is_sent
+
+    def start(self) -> None:
+        for request in self._requests:
+            request.failures.setdefault(self.endpoint.url, "no response in time")
+        self._network.start(self.exchange)
+
+    def close(self) -> None:
+        self.has_ended = True
+        self._network.release(self.exchange)
+
+    def advance(self, *, is_hedged: bool) -> None:
+        """Processes what has arrived. `is_hedged` says whether other attempts are open."""
+        exchange = self.exchange
+        limit = self._transport.settings.max_answer_bytes
+        if self._is_probing:
+            self._read_probe()
+        elif len(exchange.body) > limit * len(self._requests):
+            self._fail_unanswered(too_large_error("A response", limit))
+        elif exchange.status == 200:
+            try:
+                self._read_results(is_hedged)
+            except MALFORMED:
+                self._read_error()
+        elif exchange.is_complete:
+            self._read_error()
+        if exchange.error and not self.has_ended:
+            self._fail_unanswered(UnavailableError(exchange.error))
+
+    def _needs_probe(self) -> bool:
+        """A write needs the cluster's time, and would have an unknown outcome at a frozen node."""
+        if self.endpoint.is_unresponsive:
+            return True
+        if self._transport.ids.knows_time or not any(each.write for each in self._requests):
+            return False
+        return self.endpoint.is_sick or now() - self.endpoint.heard_at > _TIME_PROBE_INTERVAL
+
+    def _read_probe(self) -> None:
+        self.exchange.body.clear()
+        if not self.exchange.is_complete:
+            return
+        health = self.endpoint.health()
+        if self.endpoint.is_sick and any(other.health() < health for other in self._alternatives):
+            self._fail_unanswered(UnavailableError("the node is unhealthy"))
+            return
+        self._network.release(self.exchange)
+        self._is_probing = False
+        self.exchange = self._create_exchange()
+        self._network.start(self.exchange)
+
+    def _create_exchange(self) -> Exchange:
+        on_head = self._transport.read_head
+        if path := self._requests[0].path:
+            return Exchange(self.endpoint, path, self._headers, on_head=on_head)
+        headers = self._headers | _BATCH_HEADERS
+        if len(self._requests) > 1:
+            # A slow item must not hold up the results of the others.
+            headers["X-Kvorum-Order"] = "any"
+        return Exchange(self.endpoint, "/kv", headers, on_head=on_head, build_body=self._build_body)
+
+    def _build_body(self) -> bytes:
+        # A node chooses the timestamp only when it has the whole value.
+        window = self.endpoint.response_time() + self._upload_time
+        window += _WINDOW_PER_ITEM * len(self._requests)
+        with self._transport.mutex:
+            requests = [request for request in self._requests if request.can_send()]
+            self._unanswered = dict(enumerate(requests, start=1))
+            body = b"".join([request.serialize(self, window) for request in requests])
+        self._sent_bytes = len(body)
+        return body
+
+    def _read_results(self, is_hedged: bool) -> None:
+        """The last result waits for the response's end, so that the connection can be reused."""
+        body = self.exchange.body
+        while len(self._unanswered) > 1:
+            end = body.find(b"\n", self._scanned_bytes)
+            if end < 0:
+                self._scanned_bytes = len(body)
+                break
+            self._read_result(body[:end].decode(), is_hedged)
+            del body[: end + 1]
+            self._scanned_bytes = 0
+        if not self.exchange.is_complete:
+            return
+        if len(self._unanswered) > 1:
+            raise ValueError("results are missing")
+        self._record_duration()
+        # A caller that the result wakes should find this connection in the pool.
+        self.close()
+        if self._unanswered:
+            self._read_result(body.decode(), is_hedged)
+
+    def _read_result(self, text: str, is_hedged: bool) -> None:
+        document = json.loads(text)
+        number = document.get("item") or next(iter(self._unanswered))
+        request = self._unanswered[number]
+        result = request.parse(document)
+        request.was_run = True
+        if not isinstance(result, KvorumError):
+            request.record_success(self, result, text)
+        elif is_hedged and is_unrepeatable(result):
+            request.replay_failure = result
+        else:
+            self._record_failure(request, result)
+        del self._unanswered[number]
+
+    def _record_duration(self) -> None:
+        exchange = self.exchange
+        if self._sent_bytes >= LARGE_BYTES:
+            self._transport.last_upload_seconds = exchange.responded_at - exchange.sent_at
+        if self._sent_bytes and self._sent_bytes + exchange.received_bytes < _MAX_SAMPLED_BYTES:
+            self.endpoint.record_latency(now() - exchange.sent_at)
+
+    def _read_error(self) -> None:
+        """Reads a response that speaks for the whole batch."""
+        status = self.exchange.status
+        for request in self._unanswered.values():
+            error = error_of_response(status, self.exchange.body, is_write=bool(request.write))
+            if self._can_remedy(error):
+                self.rejection = error
+                request.record_refusal(self)
+            else:
+                self._record_failure(request, error)
+        self.close()
+
+    def _can_remedy(self, error: KvorumError) -> bool:
+        if error.code == "unauthenticated":
+            return self._transport.token.is_refreshable
+        return error.status == 413 and len(self._unanswered) > 1
+
+    def _fail_unanswered(self, error: KvorumError) -> None:
+        self.endpoint.avoid()
+        for request in self._unanswered.values():
+            is_unknown = request.write and self.is_sent
+            self._record_failure(request, UnknownOutcomeError(str(error)) if is_unknown else error)
+        self.close()
+
+    def _record_failure(self, request: Request, error: KvorumError) -> None:
+        request.record_failure(self, self.endpoint.url, error)
+        if not request.has_ended():
+            self.errors.append(error)

@@ -1,0 +1,119 @@
+"""Explicit batches and lists."""
+
+import logging
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from urllib.parse import quote, urlencode
+
+from ._errors import KvorumError, UnavailableError, UnknownOutcomeError
+from ._operations import Operation, Outcome, outcome_of
+from ._request import Request
+from ._session import Session
+from ._values import Entry, decode_entry
+
+_logger = logging.getLogger("kvorum")
+
+# A node runs this many items at once, and the size passes nginx's default limit.
+_MAX_PART_ITEMS = 256
+_MAX_PART_BYTES = 512 << 10
+_PAGE_SIZE = 1000
+
+
+async def run_batch(session: Session, operations: list[Operation], timeout: float) -> list[Outcome]:
+    if not all(isinstance(operation, Operation) for operation in operations):
+        raise TypeError("A batch takes operations such as Operation.get(key)")
+    return await session.admit(lambda: _run_parts(session, operations, timeout))
+
+
+async def _run_parts(
+    session: Session, operations: list[Operation], timeout: float
+) -> list[Outcome]:
+    outcomes: dict[int, Outcome] = {}
+    not_sent = None
+    for part in _split(operations):
+        requests = [
+            Request(session.transport, timeout, operation=operations[index]) for index in part
+        ]
+        await session.send(requests)
+        for index, request in zip(part, requests, strict=True):
+            assert request.result is not None
+            outcomes[index] = outcome_of(operations[index], request.result)
+        if all(map(_stops_batch, requests)):
+            not_sent = UnavailableError(
+                "The operation was not sent, because earlier ones in its batch failed: "
+                f"{requests[0].result}"
+            )
+            break
+    return [
+        outcomes.get(index) or Outcome(operation.key, not_sent, None)
+        for index, operation in enumerate(operations)
+    ]
+
+
+def _split(operations: list[Operation]) -> Iterator[list[int]]:
+    """The indexes of each part.
+
+    No part names a key twice, so that a repeat cannot overtake a later operation on its key. Reads
+    travel apart, so that large values do not delay the results of writes.
+    """
+    for indexes in _split_by_size(operations):
+        parts: defaultdict[tuple[int, bool], list[int]] = defaultdict(list)
+        occurrences: Counter[str] = Counter()
+        for index in indexes:
+            operation = operations[index]
+            occurrences[operation.key] += 1
+            parts[occurrences[operation.key], operation.op == "get"].append(index)
+        for position in sorted(parts):
+            yield parts[position]
+
+
+def _split_by_size(operations: list[Operation]) -> Iterator[range]:
+    start = 0
+    size = 0
+    for index, operation in enumerate(operations):
+        if index - start == _MAX_PART_ITEMS or size + len(operation.line) > _MAX_PART_BYTES:
+            yield range(start, index)
+            start = index
+            size = 0
+        size += len(operation.line)
+    yield range(start, len(operations))
+
+
+def _stops_batch(request: Request) -> bool:
+    """Whether each further part would wait for its timeout, or count as another failed login."""
+    error = request.result
+    if request.was_run or not isinstance(error, KvorumError):
+        return False
+    return isinstance(error, (UnavailableError, UnknownOutcomeError)) or error.status in (401, 429)
+
+
+class Listing:
+    """The position in the list of a prefix."""
+
+    def __init__(self, prefix: str, *, after: str | None, values: bool, timeout: float) -> None:
+        if prefix is None:
+            raise TypeError('A prefix must be a str, got None. The prefix "" lists all keys')
+        self._prefix = prefix
+        self._after = after
+        self._values = values
+        self._timeout = timeout
+        self.has_more = True
+
+    async def next_page(self, session: Session) -> list[Entry]:
+        query = {"prefix": self._prefix, "limit": _PAGE_SIZE, "values": str(self._values).lower()}
+        if self._after:
+            query["after"] = self._after
+        path = "/kv?" + urlencode(query, quote_via=quote)
+        request = Request(session.transport, self._timeout, path=path)
+        await session.admit(lambda: session.send([request]))
+        page = request.result
+        assert page is not None
+        if isinstance(page, KvorumError):
+            raise page
+        if not page["keys"] and not self._after and str(self._prefix).endswith("*"):
+            _logger.warning(
+                "No key begins with %r. A prefix is not a pattern, so leave out the *", self._prefix
+            )
+        self._after = page.get("next")
+        self.has_more = bool(self._after)
+        return [decode_entry(document) for document in page["keys"]]

@@ -1,0 +1,57 @@
+"""When a call times out.
+
+A timeout that the application has set is strict. The default one restarts whenever a call ahead in
+the queue is served, so that a burst cannot fail at a healthy node.
+"""
+
+from collections.abc import Callable
+from typing import Final
+
+from ._runtime import Condition
+from ._time import now
+
+
+class _DefaultTimeout(float):
+    """Tells the default from the same number that an application has set."""
+
+
+DEFAULT_TIMEOUT: Final[float] = _DefaultTimeout(5)
+
+
+class Deadline:
+    def __init__(self, timeout: float) -> None:
+        self._timeout = timeout
+        self._started_at = now()
+        self._queued_at = self._started_at
+        self._served_at: Callable[[], float] | None = None
+
+    @property
+    def started_at(self) -> float:
+        served_at = self._served_at
+        if served_at and (time := served_at()) > self._queued_at:
+            self._started_at = max(self._started_at, time)
+        return self._started_at
+
+    @property
+    def time(self) -> float:
+        return self.started_at + self._timeout
+
+    def remaining(self) -> float:
+        return self.time - now()
+
+    def enter_queue(self, served_at: Callable[[], float]) -> None:
+        """`served_at` tells when the queue has last moved."""
+        if isinstance(self._timeout, _DefaultTimeout):
+            self._queued_at = now()
+            self._served_at = served_at
+
+    def leave_queue(self) -> None:
+        self._started_at = self.started_at
+        self._served_at = None
+
+    async def wait_for(self, condition: Condition, predicate: Callable[[], object]) -> bool:
+        """Returns whether the predicate became true in time."""
+        while not await condition.wait_for(predicate, self.time):
+            if self.remaining() <= 0:
+                return False
+        return True

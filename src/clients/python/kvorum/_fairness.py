@@ -1,0 +1,188 @@
+"""How a client's updates and lock waiters take turns, with each other and with other clients.
+
+Turns only save work and prevent starvation. The conditions of the writes keep them safe.
+"""
+
+import bisect
+import math
+from collections import OrderedDict
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from typing import Generic, TypeVar
+
+from ._deadline import Deadline
+from ._runtime import Condition
+from ._time import now, uniform
+from ._transport import Transport
+
+T = TypeVar("T")
+
+_MAX_RECENT_KEYS = 1024
+
+
+class RecentKeys(Generic[T]):
+    """State for each of the most recently used keys."""
+
+    def __init__(self, transport: Transport, create: Callable[[], T]) -> None:
+        self._mutex = transport.mutex
+        self._create = create
+        self._states: OrderedDict[str, T] = OrderedDict()
+
+    def __getitem__(self, key: str) -> T:
+        with self._mutex:
+            state = self._states.setdefault(key, self._create())
+            self._states.move_to_end(key)
+            if len(self._states) > _MAX_RECENT_KEYS:
+                self._states.popitem(last=False)
+            return state
+
+
+@dataclass(eq=False)
+class _Waiter:
+    since: float
+    changed: Condition
+
+
+@dataclass
+class _Queue:
+    waiters: list[_Waiter] = field(default_factory=list)
+    holder: _Waiter | None = None
+    held_until: float = -math.inf
+
+
+class Turns:
+    """For each key, lets one caller run at a time, beginning with the one that waited longest."""
+
+    def __init__(self, transport: Transport) -> None:
+        self._transport = transport
+        self._queues: dict[str, _Queue] = {}
+
+    async def run(
+        self,
+        key: str,
+        work: Callable[[bool], Awaitable[T]],
+        *,
+        since: float,
+        deadline: Deadline,
+        duration: Callable[[], float] = lambda: math.inf,
+    ) -> T:
+        """Runs `work`, and tells it whether its turn came before the deadline.
+
+        After the `duration`, the next turn begins although this one goes on.
+        """
+        waiter = _Waiter(since, Condition(self._transport.runtime))
+        try:
+            has_turn = await self._wait(key, waiter, deadline, duration)
+            result = await work(has_turn)
+            self._leave(key, waiter)
+        except BaseException:
+            # Unlike `finally`, this also completes a cleanup that was itself interrupted.
+            self._leave(key, waiter)
+            raise
+        return result
+
+    async def _wait(
+        self, key: str, waiter: _Waiter, deadline: Deadline, duration: Callable[[], float]
+    ) -> bool:
+        def starts_at() -> float:
+            return queue.held_until if queue.waiters[0] is waiter else math.inf
+
+        def has_moved() -> bool:
+            return starts_at() != start
+
+        with self._transport.mutex:
+            queue = self._queues.setdefault(key, _Queue())
+            bisect.insort(queue.waiters, waiter, key=lambda each: each.since)
+        while True:
+            with self._transport.mutex:
+                start = starts_at()
+                if now() >= start:
+                    queue.holder = waiter
+                    # The deadline also ends a turn whose holder was interrupted while it left.
+                    queue.held_until = min(now() + duration(), deadline.time)
+                    queue.waiters.remove(waiter)
+                    self._notify_first(key, queue)
+                    return True
+            if deadline.remaining() <= 0:
+                return False
+            await waiter.changed.wait_for(has_moved, min(start, deadline.time))
+
+    def _leave(self, key: str, waiter: _Waiter) -> None:
+        with self._transport.mutex:
+            queue = self._queues.get(key)
+            if not queue:
+                return
+            if queue.holder is waiter:
+                queue.held_until = -math.inf
+                queue.holder = None
+            if waiter in queue.waiters:
+                queue.waiters.remove(waiter)
+            self._notify_first(key, queue)
+
+    def _notify_first(self, key: str, queue: _Queue) -> None:
+        if queue.waiters:
+            queue.waiters[0].changed.notify_all()
+        elif not queue.holder:
+            del self._queues[key]
+
+
+@dataclass
+class LockUse:
+    """Since when a client has kept a lock busy, and when it last released it."""
+
+    busy_since: float = -math.inf
+    released_at: float = -math.inf
+
+
+class UpdatePacing:
+    """Makes a client that keeps updating a key pause now and then, as the Java client does.
+
+    Otherwise a slower rival would never find the key free for its read and its write. The pause
+    grows with the time lost in conflicts, which is the only sign that there are rivals.
+    """
+
+    _IDLE_GAP = 0.05
+    _CONFLICT_MEMORY = 1
+    _BUSY_PERIOD = 0.2
+    _MIN_WRITES = 4
+    _LONGEST_PAUSE = 1
+
+    def __init__(self) -> None:
+        # When an update of the key has last succeeded.
+        self.served_at = -math.inf
+        self._time_won = 0.0
+        self._time_lost = 0.0
+        self._writes = 0
+        self._last_end = -math.inf
+        self._paused_until = -math.inf
+
+    def take_pause(self, time: float) -> float:
+        """The seconds for which the attempt that begins at this time should wait."""
+        pause = max(0, self._paused_until - time)
+        self._paused_until = -math.inf
+        return pause
+
+    def record_conflict(self, start: float, end: float) -> None:
+        self._record_attempt(start, end)
+        self._time_lost += end - start
+
+    def record_write(self, start: float, end: float) -> None:
+        self._record_attempt(start, end)
+        self._time_won += end - start
+        self._writes += 1
+        is_busy = self._time_won + self._time_lost >= self._BUSY_PERIOD
+        if is_busy and (self._time_lost or self._writes >= self._MIN_WRITES):
+            pause = (self._time_won / 4 + 4 * self._time_lost) * uniform(0.5, 1.5)
+            self._paused_until = end + min(pause, self._LONGEST_PAUSE)
+            self._time_won = 0
+            self._time_lost = 0
+            self._writes = 0
+
+    def _record_attempt(self, start: float, end: float) -> None:
+        gap = start - self._last_end
+        if gap >= self._IDLE_GAP:
+            self._time_won = 0
+            self._writes = 0
+        if gap >= self._CONFLICT_MEMORY:
+            self._time_lost = 0
+        self._last_end = end

@@ -1,0 +1,231 @@
+"""The runtime and the network for asyncio."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import math
+import ssl
+from collections.abc import Callable, Coroutine, Sequence
+from contextlib import suppress
+from typing import Any, TypeVar, cast
+
+from .._endpoints import Endpoint
+from .._http import Exchange
+from .._runtime import Network, Work
+from .._settings import Settings
+from .pool import Pool
+from .threads import Address, call_in_thread, resolve
+
+T = TypeVar("T")
+
+_TIMEOUT_SLICES = 10
+
+
+class _Event:
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self._loop = loop
+        self._future: asyncio.Future[None] = loop.create_future()
+
+    def set(self) -> None:
+        if not self._future.done():
+            self._future.set_result(None)
+
+    async def wait(self, timeout: float) -> None:
+        timer = self._loop.call_later(timeout, self.set) if timeout < math.inf else None
+        try:
+            await self._future
+        finally:
+            if timer:
+                timer.cancel()
+
+
+class _Connection(asyncio.Protocol):
+    def __init__(self, runtime: AsyncioRuntime, settings: Settings) -> None:
+        self._runtime = runtime
+        self._settings = settings
+        self._transport: asyncio.Transport | None = None
+        self._connecting: asyncio.Task[None] | None = None
+        self._exchange: Exchange | None = None
+        self._is_paused = False
+        self.waiter: _Event | None = None
+
+    def start(self, exchange: Exchange) -> None:
+        self._exchange = exchange
+        if self._transport:
+            self._transport.write(exchange.serialize())
+        else:
+            self._connecting = self._runtime.create_task(
+                self._connect(exchange), name="kvorum-connect"
+            )
+
+    def resume_reading(self) -> bool:
+        """Returns whether data has arrived while nobody waited."""
+        was_paused = self._is_paused
+        self._is_paused = False
+        if was_paused and self._transport:
+            self._transport.resume_reading()
+        return was_paused
+
+    def detach(self) -> bool:
+        self._exchange = None
+        self.resume_reading()
+        return self._transport is not None and not self._transport.get_write_buffer_size()
+
+    def is_alive(self) -> bool:
+        return self._transport is not None and not self._transport.is_closing()
+
+    def wake(self) -> None:
+        if self.waiter:
+            self.waiter.set()
+
+    def close(self) -> None:
+        if self._connecting:
+            self._connecting.cancel()
+        if self._transport:
+            self._transport.abort()
+            self._transport = None
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self._transport = cast(asyncio.Transport, transport)
+        if self._exchange and not self._exchange.has_ended and not self._exchange.is_sent:
+            self._transport.write(self._exchange.serialize())
+        else:
+            self.close()
+
+    def data_received(self, data: bytes) -> None:
+        if not self._exchange:
+            self.close()
+            return
+        self._exchange.receive(data)
+        if self.waiter:
+            self.waiter.set()
+        elif self._transport and not self._is_paused:
+            # A slow reader of a watch must slow down the node, not fill the memory.
+            self._is_paused = True
+            self._transport.pause_reading()
+
+    def connection_lost(self, error: Exception | None) -> None:
+        self._transport = None
+        if self._exchange and error:
+            self._exchange.fail(error)
+        elif self._exchange:
+            self._exchange.receive_eof()
+        self.wake()
+
+    async def _connect(self, exchange: Exchange) -> None:
+        try:
+            await self._try_each_address(exchange.endpoint)
+        except OSError as error:
+            if self._exchange:
+                exchange.fail(error)
+            self.wake()
+
+    async def _try_each_address(self, endpoint: Endpoint) -> None:
+        lookup = asyncio.wrap_future(resolve(endpoint))
+        *others, last = addresses = await _wait_for(lookup, self._settings.connect_timeout)
+        timeout = self._settings.connect_timeout / len(addresses)
+        for address in others:
+            try:
+                await self._connect_to(endpoint, address, timeout)
+                return
+            except OSError as error:
+                # The next address's refusal would hide what is wrong with the certificate.
+                if isinstance(error, ssl.SSLError):
+                    raise
+        await self._connect_to(endpoint, last, timeout)
+
+    async def _connect_to(self, endpoint: Endpoint, address: Address, timeout: float) -> None:
+        _, (host, port, *_) = address
+        tls: dict[str, Any] = {}
+        if endpoint.uses_tls:
+            tls = {"ssl": self._settings.ssl_context, "server_hostname": endpoint.host}
+            timeout += self._settings.connect_timeout
+        connecting = self._runtime.loop.create_connection(lambda: self, host, port, **tls)
+        await _wait_for(self._runtime.create_task(connecting, name="kvorum-connect"), timeout)
+
+
+async def _wait_for(future: asyncio.Future[T], timeout: float) -> T:
+    """Waits in slices, so that a moment in which the loop is blocked does not use up the time."""
+    try:
+        for _ in range(_TIMEOUT_SLICES):
+            await asyncio.wait([future], timeout=timeout / _TIMEOUT_SLICES)
+            if future.done():
+                return future.result()
+        raise TimeoutError("timed out")
+    finally:
+        future.cancel()
+
+
+class _Network(Pool[_Connection]):
+    def __init__(self, runtime: AsyncioRuntime, settings: Settings) -> None:
+        super().__init__(settings, create=lambda: _Connection(runtime, settings))
+        self._runtime = runtime
+
+    async def wait(self, exchanges: Sequence[Exchange], timeout: float) -> None:
+        connections = [self._active[exchange] for exchange in exchanges]
+        for exchange, connection in zip(exchanges, connections, strict=True):
+            if exchange.has_ended or connection.resume_reading():
+                return
+        waiter = self._runtime.event()
+        for connection in connections:
+            connection.waiter = waiter
+        try:
+            await waiter.wait(timeout)
+        finally:
+            for connection in connections:
+                connection.waiter = None
+
+
+class AsyncioRuntime:
+    max_unbatched_calls = 1
+
+    def __init__(self, settings: Settings) -> None:
+        self.loop = asyncio.get_running_loop()
+        self.network: Network = _Network(self, settings)
+        self._tasks: set[asyncio.Task[Any]] = set()
+
+    def event(self) -> _Event:
+        return _Event(self.loop)
+
+    async def sleep(self, seconds: float) -> None:
+        if seconds > 0:
+            await asyncio.sleep(seconds)
+
+    def create_task(self, work: Coroutine[Any, Any, T], *, name: str) -> asyncio.Task[T]:
+        task = self.loop.create_task(work, name=name)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    def spawn(self, work: Work, *, name: str) -> bool:
+        if self.loop.is_closed():
+            return False
+        self.create_task(work(), name=name)
+        return True
+
+    def call_threadsafe(self, function: Callable[[], None]) -> None:
+        # The loop may have been closed, and then nothing is left to do.
+        with suppress(RuntimeError):
+            self.loop.call_soon_threadsafe(function)
+
+    async def call_application(self, function: Callable[..., Any], *arguments: object) -> Any:
+        result = function(*arguments)
+        return await result if inspect.isawaitable(result) else result
+
+    async def call_blocking(self, function: Callable[[], object]) -> object:
+        if inspect.iscoroutinefunction(function):
+            return await function()
+        result = await asyncio.wrap_future(call_in_thread(function, name="kvorum-worker"))
+        return await result if inspect.isawaitable(result) else result
+
+    async def join(self) -> None:
+        # A task that is cancelled before its first step would skip its cleanup.
+        await asyncio.sleep(0)
+        while tasks := {task for task in self._tasks if task is not asyncio.current_task()}:
+            for task in tasks:
+                task.cancel()
+            # A listener of the application can swallow a cancellation.
+            await asyncio.wait(tasks, timeout=0.1)
+        # Transports close their sockets in the loop's next iteration.
+        await asyncio.sleep(0)

@@ -1,0 +1,355 @@
+"""The protocol of locks, in the format of the Java client and the command line.
+
+Every value that a contender writes has its random id, so a read tells whether a write of unknown
+outcome was applied. A lease counts from when its write was sent, because no node can have begun to
+count earlier. The key lives longer than the lease by a margin.
+"""
+
+import itertools
+import logging
+import os
+import socket
+import uuid
+import weakref
+from collections.abc import Callable
+from contextlib import suppress
+
+from ._deadline import Deadline
+from ._errors import (
+    ConditionFailedError,
+    Json,
+    KvorumError,
+    LockHeldError,
+    RejectedError,
+    UnavailableError,
+    UnknownOutcomeError,
+)
+from ._operations import Operation
+from ._runtime import Condition
+from ._session import Session
+from ._time import Duration, backoff, now, to_seconds
+from ._values import Entry
+from ._writes import packed
+
+_logger = logging.getLogger("kvorum")
+
+_DEFAULT_MAX_WAIT = 10
+# A client that has kept a lock busy for this many seconds pauses, for longer than others poll.
+_LONGEST_TURN = 3
+_PAUSE = 0.6
+# Timers stand still while the machine is suspended, so they must be short.
+_CHECK_INTERVAL = 1
+_MAX_RELEASE_ATTEMPTS = 3
+# How long a release may delay an interrupt or a cancellation.
+_CLEANUP_WAIT = 1
+# An abandoned write can take the lock after the release has looked for it.
+_RECHECK_PAUSES = (0.05, 0.2, 0.75)
+
+
+class Lease:
+    """One acquisition of a lock.
+
+    Its release takes a session, because a finalizer may have to use another than its acquisition.
+    """
+
+    def __init__(
+        self,
+        session: Session,
+        name: str,
+        *,
+        max_wait: Duration | None,
+        lease: Duration,
+        margin: Duration,
+        at_least: Duration,
+        holder: str | None,
+        on_lost: Callable[[str], None],
+    ) -> None:
+        if not isinstance(name, str):
+            raise TypeError(f"The name of a lock must be a str, got {type(name).__name__}")
+        self.name = name
+        self._session = session
+        self._key = "lock:" + name
+        self._id = str(uuid.uuid4())
+        self._duration = to_seconds("lease", lease, minimum=1)
+        self._margin = to_seconds("margin", margin, minimum=0)
+        self._at_least = to_seconds("at_least", at_least, minimum=0)
+        if max_wait is None:
+            # With at_least, a caller that waited would run the job a second time.
+            max_wait = 0 if self._at_least else _DEFAULT_MAX_WAIT
+        self._max_wait = to_seconds("max_wait", max_wait, minimum=0)
+        if holder is None:
+            holder = f"process {os.getpid()} on {socket.gethostname()}"
+        self._holder = str(holder)
+        self._on_lost = on_lost
+
+        self.token = 0
+        self.is_closed = False
+        self.loss: str | None = None
+        self._ended = Condition(session.runtime)
+        self._use = session.lock_use[name]
+        self._owner: weakref.ref[object] | None = None
+        self._may_own_key = False
+        self._etag: str | None = None
+        self._expires_at = 0.0
+        self._keep_until = 0.0
+        self._renewal_error: KvorumError | None = None
+
+    def is_held(self) -> bool:
+        if self._session.transport.is_inherited:
+            self._lose("The lock belongs to the parent process")
+        elif self._session.transport.is_stopped:
+            self._lose("The lock's client was closed")
+        elif now() >= self._expires_at:
+            cause = f". Last error: {self._renewal_error}" if self._renewal_error else ""
+            self._lose("The lease was not renewed in time" + cause)
+        return not self.is_closed and not self.loss
+
+    def tie_to(self, owner: object) -> None:
+        """Ends the renewals once the owner is garbage-collected, when nobody can release it."""
+        self._owner = weakref.ref(owner)
+
+    def waive_minimum_hold(self) -> None:
+        self._keep_until = 0
+
+    async def acquire(self) -> None:
+        """After any exception, abandon() must follow."""
+        deadline = Deadline(self._max_wait)
+        # Only the first of a client's waiters polls, because conditional writes defeat each other.
+        await self._session.lock_turns.run(
+            self.name, lambda _: self._poll(deadline.time), since=now(), deadline=deadline
+        )
+        if self._at_least:
+            self._keep_until = now() + self._at_least
+        if not self._session.runtime.spawn(self._keep_renewing, name="kvorum"):
+            _logger.warning(
+                "The lock %r is not renewed, because no thread could be started", self.name
+            )
+
+    async def release(self, session: Session) -> None:
+        """Only logs a failure. After an interrupt or a cancellation, abandon() must follow."""
+        if self.is_closed:
+            return
+        self._close()
+        await session.admit(lambda: self._try_to_free_key(session), is_urgent=True)
+        self._use.released_at = now()
+
+    async def abandon(self, session: Session, cause: BaseException) -> None:
+        """Releases the lock in the background, where no further interrupt can stop that."""
+        has_tried = False
+        tried = Condition(session.runtime)
+
+        async def clean_up() -> None:
+            nonlocal has_tried
+            await self._try_to_free_key(session)
+            has_tried = True
+            tried.notify_all()
+            for pause in _RECHECK_PAUSES:
+                if self._may_own_key:
+                    await session.runtime.sleep(pause)
+                    await self._try_to_free_key(session)
+
+        self._close()
+        if not self._may_own_key or not session.spawn_cleanup(clean_up):
+            return
+        # An interrupt often ends the process. A coroutine that is being destroyed cannot wait.
+        if not isinstance(cause, (KvorumError, GeneratorExit)):
+            await tried.wait_for(lambda: has_tried, now() + _CLEANUP_WAIT)
+
+    def _value(self, *, renewed: bool) -> Json:
+        return {"holder": self._holder, "id": self._id, "renewed": renewed}
+
+    def _read_operation(self) -> Operation:
+        return Operation.get(self._key, linearizable=True)
+
+    # Acquisition
+
+    async def _poll(self, deadline: float) -> None:
+        for attempt in itertools.count():
+            await self._let_others_in(deadline)
+            is_new_turn = now() >= self._use.released_at + _PAUSE
+            try:
+                await self._session.admit(self._take)
+            except KvorumError as error:
+                is_final = isinstance(error, RejectedError) and error.code != "level_not_reached"
+                if is_final or now() >= deadline:
+                    raise
+            else:
+                if is_new_turn:
+                    self._use.busy_since = now()
+                return
+            pause = backoff(attempt, first=0.01, longest=0.25)
+            await self._session.runtime.sleep(min(pause, deadline - now()))
+
+    async def _let_others_in(self, deadline: float) -> None:
+        if self._use.released_at > self._use.busy_since + _LONGEST_TURN:
+            await self._session.runtime.sleep(min(self._use.released_at + _PAUSE, deadline) - now())
+            self._use.busy_since = now()
+
+    async def _take(self) -> None:
+        timeout = self._session.settings.timeout
+        found = await self._session.execute(self._read_operation(), timeout)
+        value = self._value(renewed=False)
+        ttl = max(self._duration + self._margin, self._at_least)
+        if not found:
+            put = Operation.put(self._key, value, if_absent=True, ttl=ttl)
+        elif _document(found).get("id") == self._id:
+            # A write of unknown outcome stands. But a lease begins only with an acknowledged one.
+            put = Operation.put(self._key, value, if_match=found.etag, ttl=ttl)
+        else:
+            raise self._held_error(_document(found))
+
+        was_in_doubt = self._may_own_key
+        self._may_own_key = True
+        expires_at = now() + self._duration
+        try:
+            written = await self._session.execute(put, timeout)
+        except KvorumError as error:
+            self._may_own_key = was_in_doubt or isinstance(error, UnknownOutcomeError)
+            if isinstance(error, ConditionFailedError):
+                raise LockHeldError(
+                    f"The lock {self.name!r} was just acquired by another client"
+                ) from None
+            raise
+        if not written or not written.etag or not written.timestamp or now() >= expires_at:
+            raise UnavailableError(
+                f"Acquiring the lock {self.name!r} took longer than its lease. Increase the lease"
+            )
+        self._etag = written.etag
+        self._expires_at = expires_at
+        self.token = packed(written.timestamp)
+
+    def _held_error(self, document: Json) -> LockHeldError:
+        if "holder" not in document:
+            state = f"is blocked by another kind of value in {self._key!r}"
+        elif "released" in document:
+            state = f"is held by {document['holder']}, for its minimum hold time"
+        else:
+            state = f"is held by {document['holder']}"
+        return LockHeldError(f"The lock {self.name!r} {state}")
+
+    # Renewal
+
+    async def _keep_renewing(self) -> None:
+        transport = self._session.transport
+        transport.stop_listeners.add(self._ended.notify_all)
+        try:
+            retry_at = 0.0
+            while await self._wait_until(max(retry_at, self._expires_at - self._duration * 2 / 3)):
+                started_at = now()
+                try:
+                    await self._renew()
+                except KvorumError as error:
+                    self._renewal_error = error
+                    retry_at = started_at + min(self._duration / 10, 0.5)
+        finally:
+            transport.stop_listeners.discard(self._ended.notify_all)
+            self._lose("The lock's client was closed")
+            if self.loss and not transport.is_inherited:
+                _logger.warning("The lock %r was lost. %s", self.name, self.loss)
+                await transport.runtime.call_application(self._on_lost, self.loss)
+
+    async def _wait_until(self, time: float) -> bool:
+        """Returns whether the lock is still held then."""
+        while self.is_held():
+            if self._owner and self._owner() is None:
+                self._lose("Its object was garbage-collected. Use `with`, or keep and close it")
+            elif now() >= time:
+                return True
+            check_at = min(time, self._expires_at, now() + _CHECK_INTERVAL)
+            await self._ended.wait_for(lambda: not self.is_held(), check_at)
+        return False
+
+    async def _renew(self) -> None:
+        sent_at = now()
+        value = self._value(renewed=True)
+        # Every write covers at_least, because the holder may die before its release.
+        ttl = max(self._duration + self._margin, self._keep_until - sent_at)
+        try:
+            written = await self._execute_in_lease(
+                Operation.put(self._key, value, if_match=self._etag, ttl=ttl)
+            )
+        except ConditionFailedError:
+            await self._check_owner()
+            return
+        if not written or not written.etag:
+            self._lose("The lease expired before the node responded")
+            return
+        self._etag = written.etag
+        if self.is_held():
+            self._expires_at = sent_at + self._duration
+            self._renewal_error = None
+
+    async def _check_owner(self) -> None:
+        found = await self._execute_in_lease(self._read_operation())
+        if not found:
+            self._lose("The lock's key no longer exists")
+        elif _document(found) == self._value(renewed=True):
+            # Only a renewal proves an unbroken hold. A late acquisition may follow another's turn.
+            self._etag = found.etag
+        else:
+            self._lose("The lock is now held by another owner")
+
+    async def _execute_in_lease(self, operation: Operation) -> Entry | None:
+        # A node that hangs must leave time to ask another one, and not delay the news of a loss.
+        timeout = min(self._duration / 4, 2, self._expires_at - now())
+        return await self._session.execute(operation, timeout, is_urgent=True)
+
+    def _lose(self, reason: str) -> None:
+        """The key stays, because the holder may need the margin to stop its work."""
+        if not self.is_closed and not self.loss:
+            self.loss = reason
+            self._wake_renewer()
+
+    def _wake_renewer(self) -> None:
+        if not self._session.transport.is_inherited:
+            self._session.runtime.call_threadsafe(self._ended.notify_all)
+
+    # Release
+
+    def _close(self) -> None:
+        # A lease that has run out unnoticed still counts as lost.
+        self.is_held()
+        self.is_closed = True
+        if self._session.transport.is_inherited:
+            self._may_own_key = False
+        self._wake_renewer()
+
+    async def _try_to_free_key(self, session: Session) -> None:
+        try:
+            # A renewal that was under way may have changed the ETag.
+            for _ in range(_MAX_RELEASE_ATTEMPTS):
+                if not self._may_own_key or not await self._free_key(session):
+                    return
+        except KvorumError as error:
+            self._may_own_key = False
+            if error.code != "closed":
+                _logger.warning(
+                    "The lock %r could not be released, and will expire. %s", self.name, error
+                )
+
+    async def _free_key(self, session: Session) -> bool:
+        """Returns whether to try again, because the key is this lease's under another ETag."""
+        timeout = session.settings.timeout
+        if self._etag:
+            with suppress(ConditionFailedError):
+                await session.execute(self._release_operation(), timeout, is_urgent=True)
+                self._may_own_key = False
+                return False
+        found = await session.execute(self._read_operation(), timeout, is_urgent=True)
+        if found and _document(found).get("id") == self._id:
+            self._etag = found.etag
+            return True
+        # Without an ETag, the acquisition's write may still be on its way.
+        self._may_own_key = not self._etag
+        return False
+
+    def _release_operation(self) -> Operation:
+        time_left = self._keep_until - now()
+        if time_left < 0.001:
+            return Operation.delete(self._key, if_match=self._etag)
+        value = self._value(renewed=True) | {"released": True}
+        return Operation.put(self._key, value, if_match=self._etag, ttl=time_left)
+
+
+def _document(entry: Entry) -> Json:
+    return entry.value if isinstance(entry.value, dict) else {}

@@ -1,0 +1,148 @@
+"""One request through all its attempts.
+
+Its caller may give up at any time while another thread sends it. The mutex makes sure that a write
+is then either reported as unknown, or never sent.
+"""
+
+from ._deadline import Deadline
+from ._errors import (
+    Json,
+    KvorumError,
+    Result,
+    UnavailableError,
+    UnknownOutcomeError,
+    closed_error,
+    error_of_problem,
+    is_problem,
+)
+from ._operations import Operation
+from ._runtime import Condition
+from ._transport import Transport
+from ._values import to_json
+from ._writes import Write, packed
+
+
+class Request:
+    """An operation on a key, or else a GET of the page of a list at `path`."""
+
+    def __init__(
+        self,
+        transport: Transport,
+        timeout: float,
+        *,
+        operation: Operation | None = None,
+        path: str = "",
+    ) -> None:
+        self._transport = transport
+        self.operation = operation
+        self.path = path
+        self.size = len(operation.line) if operation else 0
+        self.timeout = timeout
+        self.deadline = Deadline(timeout)
+        self.write: Write | None = None
+        if operation and operation.op != "get":
+            retry = transport.settings.retry_writes
+            self.write = Write(transport.ids, operation.key, plain=operation.is_plain, retry=retry)
+
+        self.changed = Condition(transport.runtime)
+        self.has_turn = False
+        self.request_id: str | None = None
+        self.result: Result | None = None
+        self.result_text = ""
+        # Whether a node has run it, with whatever result.
+        self.was_run = False
+        # A node's word that it cannot replay the result, which an open attempt may still bring.
+        self.replay_failure: KvorumError | None = None
+        # For each endpoint that was tried, why it gave no result.
+        self.failures: dict[str, str] = {}
+        self._last_refusal: Json | None = None
+
+    def has_ended(self) -> bool:
+        return self.result is not None
+
+    def was_served(self) -> bool:
+        """Whether a node has given it a final answer."""
+        return self.was_run and not isinstance(self.result, (UnavailableError, UnknownOutcomeError))
+
+    def can_send(self) -> bool:
+        return self.result is None and (not self.write or self.write.can_repeat)
+
+    def serialize(self, attempt: object, window: float) -> bytes:
+        """The item of a batch that is about to be sent. The caller holds the mutex."""
+        assert self.operation
+        line = self.operation.line
+        if self.write and (fields := self.write.begin(attempt, window, self.deadline.remaining())):
+            return b"%b,%b\n" % (line.removesuffix(b"}"), to_json(fields).removeprefix(b"{"))
+        return line + b"\n"
+
+    def parse(self, document: Json) -> Result:
+        """Raises one of MALFORMED if the document is no response to this request."""
+        if is_problem(document):
+            return error_of_problem(document, is_write=self.write is not None)
+        if self.operation and document["key"] != self.operation.key:
+            raise ValueError("the response is about another key")
+        if not self.operation and not isinstance(document["keys"], list):
+            raise ValueError("the response is not a page")
+        return document
+
+    def record_success(self, attempt: object, document: Json, text: str) -> None:
+        with self._transport.mutex:
+            if self.has_ended():
+                return
+            if not self.write or self.write.succeeded(attempt, packed(document["timestamp"])):
+                self.result_text = text
+                self.end(document)
+
+    def record_failure(self, attempt: object, url: str, error: KvorumError) -> None:
+        with self._transport.mutex:
+            if self.has_ended():
+                return
+            is_temporary = isinstance(error, UnavailableError)
+            is_final = self.write.failed(attempt, error) if self.write else not is_temporary
+            if is_final:
+                self.end(error)
+                return
+            self.failures[url] = str(error)
+            if is_temporary and is_problem(error.problem):
+                self._last_refusal = error.problem
+
+    def record_refusal(self, attempt: object) -> None:
+        """Records that the attempt was not applied, for a reason that the client can remedy."""
+        with self._transport.mutex:
+            if self.write:
+                self.write.refused(attempt)
+
+    def end(self, result: Result) -> None:
+        """Only the first result counts."""
+        with self._transport.mutex:
+            if self.result is None:
+                if self.write:
+                    self.write.end()
+                    if self.write.is_in_doubt and isinstance(result, KvorumError):
+                        result = _unknown_outcome(result)
+                self.result = result
+        self.changed.notify_all()
+
+    def give_up(self) -> None:
+        if self.result is None:
+            self.end(self.replay_failure or self._summarize())
+
+    def _summarize(self) -> KvorumError:
+        if self._transport.is_stopped:
+            return closed_error()
+        failures = "; ".join([f"{url}: {why}" for url, why in self.failures.copy().items()])
+        if failures:
+            detail = f"No node could handle the request. {failures}"
+        else:
+            detail = (
+                "The request was not sent: it waited too long for its token, "
+                f"or for earlier calls (timeout: {self.timeout} s)"
+            )
+        return UnavailableError(detail, self._last_refusal or {"requestId": self.request_id})
+
+
+def _unknown_outcome(cause: KvorumError) -> UnknownOutcomeError:
+    detail = f"The write was sent and may or may not have been applied. {cause}"
+    if isinstance(cause, UnknownOutcomeError) and cause.code:
+        return UnknownOutcomeError(detail, cause.problem)
+    return UnknownOutcomeError(detail, {"requestId": cause.request_id})

@@ -1,0 +1,160 @@
+"""The loop of update(): read, change, and write on the condition that nobody else has written."""
+
+import copy
+import itertools
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any, Final
+
+from ._deadline import Deadline
+from ._errors import ConditionFailedError, Json, UnavailableError
+from ._operations import Operation, Quorum, expiry_options, outcome_of
+from ._request import Request
+from ._session import Session
+from ._time import Duration, backoff, now, uniform
+from ._values import Entry, ExactNumbers, decode_entry, encode_value
+
+DELETE: Final = object()
+"""What the function of an update returns to delete the key."""
+
+# The seconds for which an update delays the client's next one of its key.
+_TURN = 0.2
+_SHORTEST_RETRY_PAUSE = 0.001
+_LONGEST_RETRY_PAUSE = 0.2
+
+
+class Update:
+    def __init__(
+        self,
+        session: Session,
+        key: str,
+        change: Callable[[Any], Any],
+        default: Any,
+        *,
+        ttl: Duration | None,
+        expires: datetime | None,
+        w: Quorum | None,
+        timeout: Duration | None,
+    ) -> None:
+        self._session = session
+        self._key = key
+        self._get = Operation.get(key, linearizable=True)
+        self._change = change
+        self._default = default
+        self._expiry = expiry_options(ttl, expires)
+        self._w = w
+        # Each request gets it whole. A write with only the last milliseconds would end as unknown.
+        self._timeout = session.settings.resolve_timeout(timeout)
+        self._deadline = Deadline(self._timeout)
+        self._pacing = session.update_pacing[key]
+        self._turn = _TURN
+        self._pause = 0.0
+        self._attempted_at = now()
+
+    async def run(self) -> Any:
+        value = await self._session.admit(self._retry)
+        self._pacing.served_at = now()
+        return value
+
+    async def _retry(self) -> Any:
+        waiting_since = now()
+        self._deadline.enter_queue(lambda: self._pacing.served_at)
+        for attempt in itertools.count():
+            try:
+                return await self._session.update_turns.run(
+                    self._key,
+                    self._attempt,
+                    since=waiting_since,
+                    deadline=self._deadline,
+                    duration=self._plan_turn,
+                )
+            except (ConditionFailedError, UnavailableError) as error:
+                duration = now() - self._attempted_at
+                if isinstance(error, UnavailableError):
+                    pause = backoff(attempt, first=0.004, longest=_LONGEST_RETRY_PAUSE)
+                else:
+                    # A growing pause would make the loser of a conflict ever less likely to win.
+                    pause = max(
+                        _SHORTEST_RETRY_PAUSE, uniform(0, min(duration, _LONGEST_RETRY_PAUSE))
+                    )
+                if pause > self._deadline.remaining():
+                    if isinstance(error, ConditionFailedError):
+                        raise self._contention_error(error) from None
+                    raise
+            # A slow function needs a longer turn to win, and waits behind the others for it.
+            if duration > self._turn:
+                waiting_since = now()
+            self._turn = max(self._turn, 2 * duration)
+            await self._session.runtime.sleep(pause)
+
+    def _contention_error(self, conflict: ConditionFailedError) -> ConditionFailedError:
+        return ConditionFailedError(
+            f"The update was not applied: others kept changing the key for {self._timeout} s. "
+            "Increase the timeout, make the function faster, or use a lock",
+            conflict.problem,
+        )
+
+    def _plan_turn(self) -> float:
+        """The length of the turn. The pause for rivals is part of it, so the whole queue waits."""
+        self._pause = min(self._pacing.take_pause(now()), self._deadline.remaining() / 4)
+        return self._pause + self._turn
+
+    async def _attempt(self, has_turn: bool) -> Any:
+        self._deadline.leave_queue()
+        if not has_turn:
+            raise UnavailableError(
+                "The update was not applied: it timed out behind this client's other updates of "
+                "the key"
+            )
+        await self._session.runtime.sleep(self._pause)
+        self._attempted_at = now()
+        numbers = await self._read()
+        entry = decode_entry(numbers.document) if numbers else None
+        # The function may change its argument, and may run again.
+        old = copy.deepcopy(entry.value if entry else self._default)
+        new = await self._session.runtime.call_application(self._change, old)
+        if new is None and old is not None:
+            raise TypeError(
+                "The function of update() returned None. "
+                "Return the new value, or kvorum.DELETE to delete the key"
+            )
+        if new is DELETE and entry:
+            await self._write(Operation.delete(self._key, if_match=entry.etag, w=self._w))
+        if new is DELETE or new is None:
+            return None
+        if entry and numbers:
+            await self._replace(entry, new, numbers)
+        else:
+            options: Json = {"ifNoneMatch": "*", "w": self._w, **self._expiry}
+            await self._write(Operation("put", self._key, options, content=encode_value(new)))
+        return new
+
+    async def _read(self) -> ExactNumbers | None:
+        request = Request(self._session.transport, self._timeout, operation=self._get)
+        await self._session.send([request])
+        assert request.result is not None
+        has_value = outcome_of(self._get, request.result).entry is not None
+        return ExactNumbers(request.result_text) if has_value else None
+
+    async def _replace(self, entry: Entry, new: object, numbers: ExactNumbers) -> None:
+        content = encode_value(new)
+        is_unchanged = numbers.to_json(content) == numbers.to_json(encode_value(entry.value))
+        if is_unchanged and not self._expiry:
+            return
+        if not entry.etag:
+            raise UnavailableError("The update was not applied: the node sent no ETag")
+        options: Json = {"ifMatch": entry.etag, "w": self._w}
+        options |= self._expiry or {"ttl": "keep"}
+        if type(new) is type(entry.value):
+            options["contentType"] = entry.content_type
+        await self._write(
+            Operation("put", self._key, options, content=content, serialize=numbers.to_json)
+        )
+
+    async def _write(self, operation: Operation) -> None:
+        try:
+            await self._session.execute(operation, self._timeout)
+        except ConditionFailedError:
+            self._pacing.record_conflict(self._attempted_at, now())
+            raise
+        self._pacing.record_write(self._attempted_at, now())

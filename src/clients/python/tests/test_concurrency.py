@@ -1,0 +1,130 @@
+"""Shared batches, the order of a key, deadlines in queues, and the pacing of updates."""
+
+import asyncio
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import pytest
+from conftest import LONG, Mock, until
+
+from kvorum import AsyncKvorum, Kvorum, UnavailableError, UnknownOutcomeError
+from kvorum._fairness import UpdatePacing
+from kvorum._time import now
+
+
+def test_a_burst_of_ten_thousand_travels_in_batches(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=2 * LONG) as kv:
+            await asyncio.gather(*[kv.put(str(number), 1) for number in range(10_000)])
+
+    node = mock()
+    asyncio.run(main())
+    assert len({item["key"] for item in node.items}) == 10_000
+    assert len(node.batches) < 250 and max(len(items) for _, items in node.batches) == 64
+
+
+def test_threads_get_their_own_results_from_shared_batches(mock: Mock) -> None:
+    def write_and_read(number: int) -> object:
+        kv.put(str(number), number)
+        return kv.get(str(number))
+
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG, connections=2) as kv, ThreadPoolExecutor(32) as threads:
+        assert list(threads.map(write_and_read, range(200))) == list(range(200))
+    assert max(len(items) for _, items in node.batches) > 1
+
+
+def test_a_read_follows_an_earlier_write_that_is_repeated(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await kv.put("k", "old")
+            node.script = ["drop", "store"]
+            _, value = await asyncio.gather(kv.put("k", "new"), kv.get("k"))
+            assert value == "new"
+
+    node = mock("store")
+    asyncio.run(main())
+
+
+def test_a_cancelled_call_is_not_repeated_and_leaves_its_batch_to_the_others(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await kv.get("time")
+            node.script = [lambda: cancelled.wait() and "drop"]
+            adds = {key: asyncio.create_task(kv.add(key)) for key in "abcd"}
+            await asyncio.to_thread(until, lambda: len({each["key"] for each in node.items}) == 5)
+            adds.pop("b").cancel()
+            node.script = ["ok"]
+            cancelled.set()
+            assert await asyncio.gather(*adds.values()) == [1, 1, 1]
+
+    node, cancelled = mock(), threading.Event()
+    asyncio.run(main())
+    shared = ["".join(item["key"] for item in items) for _, items in node.batches if len(items) > 1]
+    assert (shared[0], shared[-1]) == ("bcd", "cd")
+
+
+def test_a_read_fails_over_although_a_write_in_its_batch_cannot(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(one.url, two.url, timeout=LONG, retry_writes=False) as kv:
+            await kv.get("time")
+            one.script = [one.hang]
+            alone = asyncio.create_task(kv.get("a"))
+            add = asyncio.create_task(kv.add("b"))
+            assert list(await asyncio.gather(alone, kv.get("c"))) == [1, 1]
+            one.ended.set()
+            with pytest.raises(UnknownOutcomeError):
+                await add
+
+    one, two = mock(), mock()
+    asyncio.run(main())
+    assert "b" not in [item["key"] for item in two.items]
+
+
+@pytest.mark.parametrize("keys", ["k" * 20, "abcdefghijklmnopqrst"])
+@pytest.mark.parametrize("settings", [{}, {"timeout": 5}])
+def test_only_the_default_timeout_restarts_while_the_queue_moves(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch, keys: str, settings: dict[str, Any]
+) -> None:
+    async def main() -> list[Any]:
+        async with AsyncKvorum(node.url, connections=1, **settings) as kv:
+            return await asyncio.gather(*[kv.put(key, 1) for key in keys], return_exceptions=True)
+
+    node = mock()
+    # Each request takes half a second.
+    for module in "batcher", "deadline", "key_order":
+        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(node.batches) / 2)
+    assert isinstance(asyncio.run(main())[-1], UnavailableError) == bool(settings)
+
+
+def test_a_loop_of_updates_pauses_for_rivals_and_longer_after_conflicts() -> None:
+    def pause_after(*, writes: int, conflicts: int = 0, gap: float = 0) -> float:
+        pacing = UpdatePacing()
+        end = 0.0
+        for record in [pacing.record_conflict] * conflicts + [pacing.record_write] * writes:
+            start = end + gap
+            end = start + 0.03
+            record(start, end)
+        pause = pacing.take_pause(end)
+        assert pacing.take_pause(end) == 0
+        return pause
+
+    assert pause_after(writes=6) == pause_after(writes=7, gap=0.06) == 0
+    assert 0.026 < pause_after(writes=7) < 0.079
+    assert 0.36 < pause_after(writes=1, conflicts=6) < 1.001
+
+
+def test_the_winner_of_a_long_conflict_pauses_before_its_next_update(mock: Mock) -> None:
+    def change(old: int) -> int:
+        changed_at.append(time.monotonic())
+        if len(changed_at) == 1:
+            kv.put("k", 5)
+            threading.Event().wait(0.2)
+        return old + 1
+
+    changed_at: list[float] = []
+    with Kvorum(mock("store").url, timeout=LONG) as kv:
+        assert [kv.update("k", change, default=0) for _ in range(2)] == [6, 7]
+    assert changed_at[2] - changed_at[1] >= 0.4

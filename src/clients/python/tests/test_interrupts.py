@@ -1,0 +1,102 @@
+"""Signal handlers and finalizers, at each point of a call where the interpreter can run them."""
+
+import itertools
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from inspect import CO_GENERATOR
+from types import FrameType
+
+import pytest
+from conftest import LONG, Mock, until
+
+from kvorum import Kvorum
+
+# An interrupt can fall between the creation of a coroutine or a socket and its use.
+pytestmark = pytest.mark.filterwarnings(
+    "ignore:coroutine .* was never awaited", "ignore::ResourceWarning"
+)
+
+
+class Interrupt(BaseException):
+    pass
+
+
+def interrupt() -> None:
+    raise Interrupt
+
+
+def at_each_point(
+    call: Callable[[str], object], handler: Callable[[str], object]
+) -> Iterator[tuple[str, str]]:
+    """Repeats the call with new keys, and runs the handler at one new point each time.
+
+    The points are the starts of functions and the returns of built-in ones. Yields the key and the
+    point after each run.
+    """
+    seen: set[object] = set()
+    points: list[str] = []
+
+    def profile(frame: FrameType, event: str, _: object) -> None:
+        code = frame.f_code
+        if event not in ("call", "c_return") or not frame.f_globals["__name__"].startswith(
+            "kvorum"
+        ):
+            return
+        # The interpreter would swallow an exception while it destroys an object or a generator.
+        if code.co_name == "__del__" or (event == "call" and code.co_flags & CO_GENERATOR):
+            return
+        if (code, frame.f_lasti) not in seen:
+            seen.add((code, frame.f_lasti))
+            points.append(f"{event} {code.co_name}")
+            sys.setprofile(None)
+            handler(key)
+
+    for number in itertools.count():
+        key = str(number)
+        sys.setprofile(profile)
+        try:
+            with suppress(Interrupt):
+                call(key)
+        finally:
+            sys.setprofile(None)
+        if not points:
+            assert number > 100
+            return
+        yield key, points.pop()
+
+
+@pytest.mark.parametrize("method", ["put", "update"])
+def test_an_interrupted_write_holds_up_no_later_one(mock: Mock, method: str) -> None:
+    argument = 1 if method == "put" else lambda _: 1
+    with Kvorum(mock("store").url, timeout=LONG, connections=1, wait_queue=0) as kv:
+        runs = at_each_point(lambda key: getattr(kv, method)(key, argument), lambda _: interrupt())
+        for key, point in list(runs):
+            assert kv.update(key, lambda _: 2) == 2, point
+
+
+def test_an_interrupted_lock_is_released_or_at_least_not_renewed(
+    mock: Mock, caplog: pytest.LogCaptureFixture
+) -> None:
+    def work(name: str) -> None:
+        with kv.lock(name):
+            pass
+
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        points = dict(at_each_point(work, lambda _: interrupt()))
+        until(lambda: len(node.stored) == caplog.text.count("garbage-collected"))
+    # No code can catch an exception at the very start of these methods.
+    assert {points[key.removeprefix("lock:")] for key in node.stored} == {
+        "call __enter__",
+        "call __exit__",
+    }
+
+
+def test_a_finalizer_can_write_the_key_of_the_call_that_it_interrupts(mock: Mock) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG) as kv:
+        for key, point in at_each_point(lambda key: kv.put(key, 1), kv.delete):
+            assert {item["op"] for item in node.items if item["key"] == key} == {"put", "delete"}, (
+                point
+            )
