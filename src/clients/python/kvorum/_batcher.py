@@ -2,8 +2,12 @@
 
 While few calls are in flight, each caller sends its own. Shared batches are sent in the background,
 so a caller that is cancelled or interrupted takes nobody else's request with it.
+
+The number of their items in flight grows while nodes serve them promptly, as in TCP's slow start.
+Further items would only wait at a node, where their windows run out.
 """
 
+import itertools
 import math
 from collections import OrderedDict
 from dataclasses import dataclass
@@ -19,8 +23,12 @@ _MAX_BATCH_BYTES = 64 << 10
 # Beyond this many calls in flight, a batch lingers: it waits a moment for one of them to end.
 _MAX_IMMEDIATE_CALLS = 4
 _LINGER = 0.01
-_SATURATED_LINGER = 0.05
-_LONGEST_LINGER = 2
+_CHECK_INTERVAL = 0.05
+_MIN_ITEMS_IN_FLIGHT = 64
+_MAX_ITEMS_IN_FLIGHT = 512
+_TARGET_LATENCY = 0.4
+# How far into the queue to look for the items of one batch.
+_LOOKAHEAD = 128
 
 
 @dataclass(eq=False)
@@ -41,7 +49,10 @@ class Batcher:
         self._shared: set[Call] = set()
         self._call_ended = Condition(transport.runtime)
         self._has_sender = False
-        self._served_at = -math.inf
+        self._item_limit = _MIN_ITEMS_IN_FLIGHT
+        # Whether the last batch has left requests behind. Lingering would then gain nothing.
+        self._has_backlog = False
+        self._moved_at = -math.inf
         transport.stop_listeners.add(self._fail_waiting)
 
     async def send(self, submission: Submission) -> None:
@@ -53,7 +64,7 @@ class Batcher:
             if self._waiting or len(self._running) >= limit:
                 self._waiting[submission] = None
                 for request in submission.requests:
-                    request.deadline.enter_queue(lambda: self._served_at)
+                    request.deadline.enter_queue(lambda: self._moved_at)
             else:
                 submission.own_call = Call(self._transport, submission.requests)
                 self._running.add(submission.own_call)
@@ -108,6 +119,9 @@ class Batcher:
         return has_started
 
     async def _send_next(self) -> None:
+        if not self._has_backlog:
+            # An event loop first starts all tasks of a burst, which must not use up their time.
+            self._moved_at = now()
         try:
             await self._wait_for_capacity()
         except BaseException:
@@ -116,61 +130,73 @@ class Batcher:
         with self._transport.mutex:
             self._has_sender = False
             if not self._waiting:
+                self._has_backlog = False
                 return
             first, _ = self._waiting.popitem(last=False)
             if self._can_share(first):
-                call = Call(self._transport, self._fill_batch(first))
+                call = Call(self._transport, self._fill_batch(first.requests[0]))
                 self._shared.add(call)
             else:
                 call = Call(self._transport, first.requests)
             self._running.add(call)
+            self._has_backlog = bool(self._waiting)
+        started_at = now()
         try:
             self._ensure_sender()
             await call.run()
+            self._adjust_item_limit(call, latency=now() - started_at)
         finally:
             self._finish(call)
 
     async def _wait_for_capacity(self) -> None:
         with self._transport.mutex:
             first = next(iter(self._waiting), None)
-        if first and self._can_share(first):
+        if first and self._can_share(first) and not self._has_backlog:
             await self._call_ended.wait_for(
-                lambda: len(self._running) < _MAX_IMMEDIATE_CALLS, now() + self._linger()
+                lambda: len(self._running) < _MAX_IMMEDIATE_CALLS, now() + _LINGER
             )
-        # Nobody notifies when a call stalls.
+        # Nobody notifies when a call stalls, or when only some of its items end.
         while self._waiting and not self._has_capacity():
-            await self._call_ended.wait_for(self._has_capacity, now() + _SATURATED_LINGER)
-
-    def _linger(self) -> float:
-        """Doubles with each further full batch in flight.
-
-        At a saturated node, more of them would only make all too slow for their deadlines.
-        """
-        items = sum([call.count_pending() for call in self._shared.copy() if not call.is_stalled])
-        excess = items / _MAX_BATCH_ITEMS - _MAX_IMMEDIATE_CALLS + 1
-        if excess <= 0:
-            return _LINGER
-        return min(_SATURATED_LINGER * math.pow(2, excess), _LONGEST_LINGER)
+            await self._call_ended.wait_for(self._has_capacity, now() + _CHECK_INTERVAL)
 
     def _has_capacity(self) -> bool:
         calls = [call for call in self._running.copy() if not call.is_stalled]
-        return len(calls) < self._max_calls
+        # A bulk load must not use up the limit for the application's other calls.
+        items = sum([call.count_pending() if call in self._shared else 1 for call in calls])
+        return len(calls) < self._max_calls and items < max(self._item_limit, self._max_calls)
 
-    def _fill_batch(self, first: Submission) -> list[Request]:
-        batch = first.requests.copy()
-        size = batch[0].size
-        while self._waiting and len(batch) < _MAX_BATCH_ITEMS:
-            submission = next(iter(self._waiting))
-            size += submission.requests[0].size
-            if not self._can_share(submission) or size > _MAX_BATCH_BYTES:
+    def _adjust_item_limit(self, call: Call, *, latency: float) -> None:
+        served = len([request for request in call.requests if request.was_served()])
+        if latency < _TARGET_LATENCY:
+            self._item_limit = min(self._item_limit + served, _MAX_ITEMS_IN_FLIGHT)
+        else:
+            self._item_limit = max(self._item_limit - len(call.requests), _MIN_ITEMS_IN_FLIGHT)
+
+    def _fill_batch(self, first: Request) -> list[Request]:
+        """Reads and writes travel apart, so that large values cannot leave writes unconfirmed.
+
+        A batch writes each key once, because a node would wait for its disk between such items.
+        """
+        batch = [first]
+        keys = {first.key}
+        size = first.size
+        for submission in list(itertools.islice(self._waiting, _LOOKAHEAD)):
+            request = submission.requests[0]
+            if request.write and request.key in keys:
+                continue
+            if bool(request.write) != bool(first.write) or not self._can_share(submission):
+                continue
+            size += request.size
+            if size > _MAX_BATCH_BYTES or len(batch) == _MAX_BATCH_ITEMS:
                 break
             del self._waiting[submission]
-            batch += submission.requests
+            batch.append(request)
+            keys.add(request.key)
         return batch
 
     def _finish(self, call: Call) -> None:
         if any(map(Request.was_served, call.requests)):
-            self._served_at = now()
+            self._moved_at = now()
         self._running.discard(call)
         self._shared.discard(call)
         self._call_ended.notify_all()

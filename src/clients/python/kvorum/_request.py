@@ -36,6 +36,7 @@ class Request:
         self._transport = transport
         self.operation = operation
         self.path = path
+        self.key = operation.key if operation else ""
         self.size = len(operation.line) if operation else 0
         self.timeout = timeout
         self.deadline = Deadline(timeout)

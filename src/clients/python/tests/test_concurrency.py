@@ -25,6 +25,37 @@ def test_a_burst_of_ten_thousand_travels_in_batches(mock: Mock) -> None:
     assert len(node.batches) < 250 and max(len(items) for _, items in node.batches) == 64
 
 
+def test_a_shared_batch_holds_only_reads_or_only_writes_of_different_keys(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(*[kv.add(key) if key < "x" else kv.get(key) for key in "zaxbayc"])
+
+    node = mock()
+    asyncio.run(main())
+    assert {"".join(item["key"] for item in items) for _, items in node.batches} == {
+        "z",
+        "abc",
+        "xy",
+        "a",
+    }
+
+
+def test_a_burst_begins_with_one_batch(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            burst = asyncio.gather(*[kv.get(str(number)) for number in range(300)])
+            # The hedges show that further batches have had their time.
+            await asyncio.to_thread(until, lambda: len(node.batches) >= 4)
+            keys = {item["key"] for item in node.items}
+            answered.set()
+            await burst
+            assert len(keys) == 1 + 64
+
+    answered = threading.Event()
+    node = mock(lambda: answered.wait() and "ok")
+    asyncio.run(main())
+
+
 def test_threads_get_their_own_results_from_shared_batches(mock: Mock) -> None:
     def write_and_read(number: int) -> object:
         kv.put(str(number), number)
@@ -66,7 +97,7 @@ def test_a_cancelled_call_is_not_repeated_and_leaves_its_batch_to_the_others(moc
     assert (shared[0], shared[-1]) == ("bcd", "cd")
 
 
-def test_a_read_fails_over_although_a_write_in_its_batch_cannot(mock: Mock) -> None:
+def test_a_read_fails_over_although_a_concurrent_write_cannot(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(one.url, two.url, timeout=LONG, retry_writes=False) as kv:
             await kv.get("time")
