@@ -14,11 +14,13 @@ import java.util.regex.Pattern;
  * @param isNGiven whether that N was set explicitly; otherwise the node adopts the cluster's
  * @param zone the node's zone, or null if it has none
  * @param room the node's capacity for records; null if it reports none
+ * @param checksItself whether the node compares its conflict policy with the cluster's, and checks its files if it
+ *     rejoins. Versions before 0.7.0 do neither
  */
-public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, Room room) {
+public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, Room room, boolean checksItself) {
     private static final Pattern TEXT =
             Pattern.compile("empty=(true|false),n=([1-9][0-9]?),given=(true|false),zone=([A-Za-z0-9._-]{0,64})"
-                    + "(?:,(memory|disk)=([0-9]{1,18}))?(,.*)?");
+                    + "(?:,(memory|disk)=([0-9]{1,18}))?(,checks=true)?(,.*)?");
 
     /**
      * A node's capacity for records.
@@ -27,9 +29,9 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
      */
     public record Room(boolean isOnDisk, long bytes) {}
 
-    /** A node that does not report its capacity. */
+    /** A node of an older version that does not report its capacity. */
     public Applicant(boolean isEmpty, int n, boolean isNGiven, String zone) {
-        this(isEmpty, n, isNGiven, zone, null);
+        this(isEmpty, n, isNGiven, zone, null, false);
     }
 
     /**
@@ -114,13 +116,15 @@ public record Applicant(boolean isEmpty, int n, boolean isNGiven, String zone, R
                         Member.isId(parts.group(4)) ? parts.group(4) : null,
                         parts.group(5) == null
                                 ? null
-                                : new Room(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))))
+                                : new Room(parts.group(5).equals("disk"), Long.parseLong(parts.group(6))),
+                        parts.group(7) != null)
                 : null;
     }
 
     @Override
     public String toString() {
         return "empty=" + isEmpty + ",n=" + n + ",given=" + isNGiven + ",zone=" + (zone == null ? "" : zone)
-                + (room == null ? "" : (room.isOnDisk() ? ",disk=" : ",memory=") + room.bytes());
+                + (room == null ? "" : (room.isOnDisk() ? ",disk=" : ",memory=") + room.bytes())
+                + (checksItself ? ",checks=true" : "");
     }
 }

@@ -91,12 +91,19 @@ public final class ClusterCheck {
      */
     public Future<Void> requireJoinable(Member node) {
         return probe(node.address()).compose(found -> belongsHere(node, found).map(belongs -> {
+            if (found.state() == ProbeResult.State.FOREIGN) {
+                throw cannotAdd(node, found.detail());
+            }
             if (!belongs) {
-                throw new KvorumException(
-                        FailureCode.MEMBER_CONFLICT,
-                        "Cannot add " + node.id() + ": " + differentClusters(found)
-                                + ". Check the id and the address. To move that node here, remove it from its cluster, and"
-                                + " start it with --join and an empty data directory");
+                throw cannotAdd(
+                        node,
+                        differentClusters(found)
+                                + ", and a node can change its cluster only with an empty data directory");
+            }
+            if (found.node() != null
+                    && topology().isNode(found.node())
+                    && !found.node().equals(node.id())) {
+                throw cannotAdd(node, "the address " + node.address() + " is already used by " + found.node());
             }
             if (node.id().equals(found.node())) {
                 StatedConflicts.of(topology())
@@ -105,6 +112,11 @@ public final class ClusterCheck {
             }
             return null;
         }));
+    }
+
+    private static KvorumException cannotAdd(Member node, String why) {
+        return new KvorumException(
+                FailureCode.MEMBER_CONFLICT, "Cannot add " + node.id() + ": " + why + ". Check the id and the address");
     }
 
     private Future<Boolean> belongsHere(Member node, ProbeResult found) {

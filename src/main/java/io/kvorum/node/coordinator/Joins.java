@@ -14,9 +14,12 @@ import io.kvorum.replication.moves.Moves;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.replication.quarantine.PurgeStatuses;
 import io.kvorum.text.NodeNames;
+import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Admits the nodes that ask to join, and those that an operator adds. Used on the coordinator's loop. */
 record Joins(
@@ -27,6 +30,8 @@ record Joins(
         Moves moves,
         PurgeStatuses statuses) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Joins.class);
+
     Future<Topology> admit(CoordinatorMessages.Join join) {
         return join.applicant() == null ? add(join.member()) : admit(join.member(), join.applicant());
     }
@@ -34,8 +39,10 @@ record Joins(
     private Future<Topology> add(Member node) {
         Topology topology = membership.topology();
         Applicant.requireNoGrowth(topology, node, membership.layout().spec().n());
-        // For a known id, the member list has the answer: nothing to do, or a conflict of addresses.
+        // For a known id or address, the member list has the answer: nothing to do, or a conflict.
         return topology.isNode(node.id())
+                        || topology.nodes().stream()
+                                .anyMatch(other -> other.address().equals(node.address()))
                 ? membership.join(node)
                 : clusterCheck.requireJoinable(node).compose(fits -> membership.join(node));
     }
@@ -53,7 +60,14 @@ record Joins(
         Topology before = membership.topology();
         Topology admitted = admission.apply(before);
         boolean isImmediate = admitted.isMember(id) && !before.isMember(id);
+        if (!applicant.checksItself() && config.conflicts() == ConflictPolicy.SIBLINGS && !before.isNode(id)) {
+            LOG.warn(
+                    "{} asks to join with a version that does not adopt conflicts=siblings. Unless it has that setting, stop it"
+                            + " now, or it will drop siblings on all replicas",
+                    id);
+        }
         if (isImmediate && mustTakeTurns(id, applicant, before)) {
+            requireOwnCheck(id, applicant);
             return admitInTurn(before, admission);
         }
         return isImmediate && applicant.room() != null
@@ -70,6 +84,17 @@ record Joins(
                 && !applicant.isEmpty()
                 && topology.knows(id)
                 && !topology.mayStillHandOver(id);
+    }
+
+    /** Nobody upgrades a machine that was removed. */
+    private static void requireOwnCheck(String id, Applicant applicant) {
+        if (!applicant.checksItself()) {
+            throw new KvorumException(
+                    FailureCode.MEMBER_CONFLICT,
+                    id
+                            + " was removed from the cluster, and its files could bring deleted keys back. To rejoin, upgrade it"
+                            + " to 0.7.0 or later, or start it with an empty data directory");
+        }
     }
 
     private Future<Topology> admitInTurn(Topology before, UnaryOperator<Topology> admission) {

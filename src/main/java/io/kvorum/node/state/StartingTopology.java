@@ -50,7 +50,7 @@ final class StartingTopology {
         if (topology.isNode(self.id())) {
             reportStoredMembers(topology, config.cluster(), configured);
         }
-        if (!topology.isNode(self.id())) {
+        if (!topology.isNode(self.id()) && config.cluster().join() == null) {
             LOG.warn(
                     "This node ({}) has left the cluster, so it holds no replicas and only forwards requests. To rejoin, wait for"
                             + " rebalancing to finish, then restart the node with --join. It will then check its files for"

@@ -3,6 +3,8 @@ package io.kvorum.sim.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
+import io.kvorum.cluster.Applicant;
+import io.kvorum.cluster.Member;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
@@ -117,5 +119,20 @@ class RejoinSchedulesTest {
 
         assertThat(site.cluster.running())
                 .anyMatch(node -> !node.state("own").values().isEmpty());
+    }
+
+    @Test
+    void machine_whose_version_would_not_check_its_files_is_admitted_only_if_it_is_empty() {
+        startWith(3, 3, 4);
+        site.remove(4);
+        site.kill(4);
+        Member old = new Member("node4", site.address(4));
+
+        assertThat(site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=false,n=3,given=false,zone=")))
+                        .cause())
+                .hasMessageContainingAll("upgrade it", "empty data directory");
+        assertThat(site.ask(1, new CoordinatorMessages.Join(old, Applicant.parse("empty=true,n=3,given=false,zone=")))
+                        .cause())
+                .isNull();
     }
 }

@@ -237,7 +237,7 @@ final class Site {
                 .allMatch(at -> deleted.stream().allMatch(key -> node(at).held(key) == null)));
     }
 
-    private <A> Future<A> ask(int at, BusMessage<A> message) {
+    <A> Future<A> ask(int at, BusMessage<A> message) {
         Future<A> answer = node(at).process().request(message, 5 * SimSettings.TIMEOUT_MILLIS);
         within(PATIENCE_SECONDS, "an answer", answer::isComplete);
         return answer;

@@ -173,4 +173,14 @@ class WrongAddressSchedulesTest {
         other.boot(2);
         assertBothAreIntact();
     }
+
+    @Test
+    void join_is_refused_at_a_cluster_with_another_name_and_at_a_second_address_of_a_member() {
+        other.boot(4, "cluster.join", "cluster.name=staging");
+        site.pass(1_000);
+        assertThat(site.join(1, 4, other.address(4)).cause()).hasMessageContaining("Cluster name mismatch");
+
+        site.cluster.changeAddress(site.node(2), "alias:7000");
+        assertThat(site.join(1, 4, "alias:7000").cause()).hasMessageContaining("already used by node2");
+    }
 }
