@@ -1264,9 +1264,9 @@ var KeyQueue = class {
    * @param {Call} call
    * @param {Placement} placement
    */
-  add(call, { outbox, isBlocking }) {
+  add(call, { outbox, isBlocking, isExclusive }) {
     const queue = isBlocking ? this.#waiting : this.#waitingReads;
-    queue.set(call, { outbox, position: this.#nextPosition++ });
+    queue.set(call, { outbox, isExclusive, position: this.#nextPosition++ });
     call.moveTo(this);
     this.#advance();
   }
@@ -1286,8 +1286,8 @@ var KeyQueue = class {
       outbox.add(call);
     }
     for (const [call, slot] of this.#waiting) {
-      const [running] = this.#running.keys();
-      const conflicts = running && (running.operation?.plain || call.operation?.plain);
+      const [running] = this.#running.values();
+      const conflicts = running && (running.isExclusive || slot.isExclusive);
       if (conflicts || this.#running.size === this.#maxRunning) break;
       this.#start(call, slot);
     }
@@ -2417,8 +2417,10 @@ var Dispatcher = class {
     const call = new Call(this.cluster, { operation, part: options.part }, options);
     options.waiters?.setHead(call.deadline);
     const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
-    const isBlocking = Boolean(call.write) || this.pendingItems.has(operation.key);
-    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking });
+    const hasSuccessor = this.pendingItems.has(operation.key);
+    const isBlocking = Boolean(call.write) || hasSuccessor;
+    const isExclusive = operation.plain || hasSuccessor;
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking, isExclusive });
     return call;
   }
   /**

@@ -86,9 +86,11 @@ export class Dispatcher {
     const call = new Call(this.cluster, { operation, part: options.part }, options);
     options.waiters?.setHead(call.deadline);
     const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
-    // A batch's later items for this key may start early, and must not overtake its read.
-    const isBlocking = Boolean(call.write) || this.pendingItems.has(operation.key);
-    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking });
+    // A batch's later items for this key may start early, and must not overtake this one.
+    const hasSuccessor = this.pendingItems.has(operation.key);
+    const isBlocking = Boolean(call.write) || hasSuccessor;
+    const isExclusive = operation.plain || hasSuccessor;
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking, isExclusive });
     return call;
   }
 

@@ -2,7 +2,8 @@
 //
 // 1. A write waits for earlier writes, and for the windows that they have left open. So no repeat
 //    undoes a later write.
-// 2. Conditional writes, adds and takes cannot undo each other, and run side by side.
+// 2. Conditional writes, adds and takes cannot undo each other, and run side by side. Those of one
+//    explicit batch still keep their order.
 // 3. A read waits for earlier writes. Writes wait for a read only if an explicit batch needs that,
 //    because a key that is both read and counted would otherwise run one call at a time.
 
@@ -14,6 +15,7 @@ import { ChainedProgress } from './deadline.js';
  * @typedef {object} Placement
  * @property {import('./outbox.js').Outbox} outbox where the call goes next
  * @property {boolean} isBlocking whether later calls wait for it
+ * @property {boolean} isExclusive whether it runs beside no other blocking call
  */
 
 /** Holds calls back until they may be sent. Only keys with a blocking call have a queue. */
@@ -43,7 +45,7 @@ export class KeyQueues {
   }
 }
 
-/** @typedef {{ outbox: Placement['outbox'], position: number }} Slot */
+/** @typedef {{ outbox: Placement['outbox'], isExclusive: boolean, position: number }} Slot */
 
 class KeyQueue {
   #progress = new ChainedProgress();
@@ -77,9 +79,9 @@ class KeyQueue {
    * @param {Call} call
    * @param {Placement} placement
    */
-  add(call, { outbox, isBlocking }) {
+  add(call, { outbox, isBlocking, isExclusive }) {
     const queue = isBlocking ? this.#waiting : this.#waitingReads;
-    queue.set(call, { outbox, position: this.#nextPosition++ });
+    queue.set(call, { outbox, isExclusive, position: this.#nextPosition++ });
     call.moveTo(this);
     this.#advance();
   }
@@ -101,8 +103,8 @@ class KeyQueue {
       outbox.add(call);
     }
     for (const [call, slot] of this.#waiting) {
-      const [running] = this.#running.keys();
-      const conflicts = running && (running.operation?.plain || call.operation?.plain);
+      const [running] = this.#running.values();
+      const conflicts = running && (running.isExclusive || slot.isExclusive);
       if (conflicts || this.#running.size === this.#maxRunning) break;
       this.#start(call, slot);
     }

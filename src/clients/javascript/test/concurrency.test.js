@@ -93,6 +93,19 @@ test('with one connection, calls run one after another', async (t) => {
   await Promise.all(calls);
 });
 
+test("a later call leaves a batch's atomic writes of one key in order", async (t) => {
+  const { kv, requests, serve } = connectByHand(t);
+  const batch = kv.batch([Operation.add('k'), Operation.take('k'), Operation.add('k')]);
+  const read = kv.get('k');
+  for (const item of ['patch k', 'delete k', 'patch k', 'get k']) {
+    await until(() => requests.length);
+    await setImmediate();
+    assert.equal(requests.length, 1);
+    assert.deepEqual(await serve(), [item]);
+  }
+  await Promise.all([batch, read]);
+});
+
 test('each call of a request keeps its own result, signal and timeout', async (t) => {
   const { kv, requests } = connectByHand(t, { maxAnswerBytes: 200 });
   const controller = new AbortController();

@@ -3,6 +3,7 @@
  * @typedef {object} Placement
  * @property {import('./outbox.js').Outbox} outbox where the call goes next
  * @property {boolean} isBlocking whether later calls wait for it
+ * @property {boolean} isExclusive whether it runs beside no other blocking call
  */
 /** Holds calls back until they may be sent. Only keys with a blocking call have a queue. */
 export class KeyQueues {
@@ -25,9 +26,14 @@ export type Placement = {
      * whether later calls wait for it
      */
     isBlocking: boolean;
+    /**
+     * whether it runs beside no other blocking call
+     */
+    isExclusive: boolean;
 };
 export type Slot = {
     outbox: Placement["outbox"];
+    isExclusive: boolean;
     position: number;
 };
 import type { Call } from './call.js';
