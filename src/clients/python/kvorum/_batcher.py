@@ -52,7 +52,7 @@ class Batcher:
         self._item_limit = _MIN_ITEMS_IN_FLIGHT
         # Whether the last batch has left requests behind. Lingering would then gain nothing.
         self._has_backlog = False
-        self._moved_at = -math.inf
+        self.moved_at = -math.inf
         transport.stop_listeners.add(self._fail_waiting)
 
     async def send(self, submission: Submission) -> None:
@@ -64,7 +64,7 @@ class Batcher:
             if self._waiting or len(self._running) >= limit:
                 self._waiting[submission] = None
                 for request in submission.requests:
-                    request.deadline.enter_queue(lambda: self._moved_at)
+                    request.deadline.enter_queue(lambda: self.moved_at)
             else:
                 submission.own_call = Call(self._transport, submission.requests)
                 self._running.add(submission.own_call)
@@ -121,7 +121,7 @@ class Batcher:
     async def _send_next(self) -> None:
         if not self._has_backlog:
             # An event loop first starts all tasks of a burst, which must not use up their time.
-            self._moved_at = now()
+            self.moved_at = now()
         try:
             await self._wait_for_capacity()
         except BaseException:
@@ -196,7 +196,7 @@ class Batcher:
 
     def _finish(self, call: Call) -> None:
         if any(map(Request.was_served, call.requests)):
-            self._moved_at = now()
+            self.moved_at = now()
         self._running.discard(call)
         self._shared.discard(call)
         self._call_ended.notify_all()

@@ -39,6 +39,10 @@ class Deadline:
     def remaining(self) -> float:
         return self.time - now()
 
+    def restart_at(self, time: float) -> None:
+        if isinstance(self._timeout, _DefaultTimeout):
+            self._started_at = time
+
     def enter_queue(self, served_at: Callable[[], float]) -> None:
         """`served_at` tells when the queue has last moved."""
         if isinstance(self._timeout, _DefaultTimeout):
@@ -55,3 +59,10 @@ class Deadline:
             if self.remaining() <= 0:
                 return False
         return True
+
+
+def align_deadlines(deadlines: list[Deadline]) -> None:
+    """Requests that travel together wait for each other's queues, so they restart together."""
+    latest = max(deadline.started_at for deadline in deadlines)
+    for deadline in deadlines:
+        deadline.restart_at(latest)

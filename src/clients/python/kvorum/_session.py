@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from ._batcher import Batcher, Submission
+from ._deadline import Deadline, align_deadlines
 from ._errors import UnavailableError, closed_error
 from ._fairness import LockUse, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
@@ -12,7 +13,6 @@ from ._request import Request
 from ._runtime import Condition, Runtime, Work
 from ._settings import Settings
 from ._stream import StreamMonitor
-from ._time import now
 from ._transport import Transport
 from ._values import Entry
 
@@ -92,6 +92,8 @@ class Session:
                     self._key_order.join(request, is_urgent=is_urgent)
             for request in requests:
                 await self._wait_for_turn(request)
+            if len(requests) > 1:
+                align_deadlines([request.deadline for request in requests])
             if not all(map(Request.has_ended, requests)) and not self.transport.is_stopped:
                 await batcher.send(submission)
             self._finish(batcher, submission)
@@ -117,8 +119,9 @@ class Session:
         """Takes no new calls, waits for those in flight, and ends the background work."""
         self._is_closed = True
         try:
-            deadline = now() + self.settings.timeout
-            await self._call_ended.wait_for(lambda: not self._in_flight, deadline)
+            deadline = Deadline(self.settings.timeout)
+            deadline.enter_queue(lambda: self._batcher.moved_at)
+            await deadline.wait_for(self._call_ended, lambda: not self._in_flight)
         finally:
             self.stop()
         await self.runtime.join()

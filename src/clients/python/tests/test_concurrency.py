@@ -7,11 +7,17 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
-from conftest import LONG, Mock, until
+from conftest import LONG, Mock, MockNode, until
 
-from kvorum import AsyncKvorum, Kvorum, UnavailableError, UnknownOutcomeError
+from kvorum import AsyncKvorum, Kvorum, Operation, UnavailableError, UnknownOutcomeError
 from kvorum._fairness import UpdatePacing
 from kvorum._time import now
+
+
+def slow_down(node: MockNode, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Makes each request take half a second by the clock of the client's queues."""
+    for module in "batcher", "deadline", "key_order", "runtime":
+        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(node.batches) / 2)
 
 
 def test_a_burst_of_ten_thousand_travels_in_batches(mock: Mock) -> None:
@@ -124,10 +130,36 @@ def test_only_the_default_timeout_restarts_while_the_queue_moves(
             return await asyncio.gather(*[kv.put(key, 1) for key in keys], return_exceptions=True)
 
     node = mock()
-    # Each request takes half a second.
-    for module in "batcher", "deadline", "key_order":
-        monkeypatch.setattr(f"kvorum._{module}.now", lambda: now() + len(node.batches) / 2)
+    slow_down(node, monkeypatch)
     assert isinstance(asyncio.run(main())[-1], UnavailableError) == bool(settings)
+
+
+def test_close_waits_for_a_burst_while_the_queue_moves(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        kv = AsyncKvorum(node.url)
+        await asyncio.gather(*[kv.put("k", number) for number in range(20)], kv.close())
+
+    node = mock("store")
+    slow_down(node, monkeypatch)
+    asyncio.run(main())
+    assert node.stored["k"]["value"] == 19
+
+
+def test_a_batch_behind_a_burst_on_one_key_keeps_the_time_for_its_other_keys(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url) as kv:
+            burst = asyncio.gather(*[kv.put("busy", number) for number in range(20)])
+            batch = kv.batch([Operation.put("idle", 1), Operation.put("busy", 1)])
+            _, outcomes = await asyncio.gather(burst, batch)
+            assert [outcome.failure for outcome in outcomes] == [None, None]
+
+    node = mock()
+    slow_down(node, monkeypatch)
+    asyncio.run(main())
 
 
 def test_a_loop_of_updates_pauses_for_rivals_and_longer_after_conflicts() -> None:
