@@ -313,7 +313,7 @@ class AsyncKvorum:
         It is not a transaction. It is sent in parts, and the timeout is for each part.
         """
         seconds = self._settings.resolve_timeout(timeout)
-        return await run_batch(self._session(), list(operations), seconds)
+        return await run_batch(self._session(), list(operations), seconds, keeps_order=True)
 
     def entries(
         self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None

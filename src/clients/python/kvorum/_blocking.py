@@ -337,7 +337,7 @@ class Kvorum:
         It is not a transaction. It is sent in parts, and the timeout is for each part.
         """
         seconds = self._settings.resolve_timeout(timeout)
-        return self._sessions.run(run_batch, list(operations), seconds)
+        return self._sessions.run(run_batch, list(operations), seconds, keeps_order=False)
 
     def entries(
         self, prefix: str = "", *, after: str | None = None, timeout: Duration | None = None

@@ -2,7 +2,7 @@
 
 import logging
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from urllib.parse import quote, urlencode
 
 from ._errors import KvorumError, UnavailableError, UnknownOutcomeError
@@ -19,23 +19,43 @@ _MAX_PART_BYTES = 512 << 10
 _PAGE_SIZE = 1000
 
 
-async def run_batch(session: Session, operations: list[Operation], timeout: float) -> list[Outcome]:
+async def run_batch(
+    session: Session, operations: list[Operation], timeout: float, *, keeps_order: bool
+) -> list[Outcome]:
+    """With `keeps_order`, later calls wait even for the parts that have not been sent yet.
+
+    Tasks start in the order of the program, while calls of different threads have no order.
+    """
+
+    def requests_of(part: list[int]) -> dict[int, Request]:
+        transport = session.transport
+        return {index: Request(transport, timeout, operation=operations[index]) for index in part}
+
+    async def run() -> list[Outcome]:
+        unsent = map(requests_of, _split(operations))
+        if not keeps_order:
+            return await _run_parts(session, operations, unsent)
+        parts = list(unsent)
+        with session.reserve_turns([request for part in parts for request in part.values()]):
+            return await _run_parts(session, operations, parts)
+
     if not all(isinstance(operation, Operation) for operation in operations):
         raise TypeError("A batch takes operations such as Operation.get(key)")
-    return await session.admit(lambda: _run_parts(session, operations, timeout))
+    return await session.admit(run)
 
 
 async def _run_parts(
-    session: Session, operations: list[Operation], timeout: float
+    session: Session, operations: list[Operation], parts: Iterable[dict[int, Request]]
 ) -> list[Outcome]:
     outcomes: dict[int, Outcome] = {}
     not_sent = None
-    for part in _split(operations):
-        requests = [
-            Request(session.transport, timeout, operation=operations[index]) for index in part
-        ]
+    for part in parts:
+        requests = list(part.values())
+        # Each part has the whole timeout.
+        for request in requests:
+            request.deadline.restart()
         await session.send(requests)
-        for index, request in zip(part, requests, strict=True):
+        for index, request in part.items():
             assert request.result is not None
             outcomes[index] = outcome_of(operations[index], request.result)
         if all(map(_stops_batch, requests)):

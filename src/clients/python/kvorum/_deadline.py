@@ -39,6 +39,9 @@ class Deadline:
     def remaining(self) -> float:
         return self.time - now()
 
+    def restart(self) -> None:
+        self._started_at = now()
+
     def restart_at(self, time: float) -> None:
         if isinstance(self._timeout, _DefaultTimeout):
             self._started_at = time

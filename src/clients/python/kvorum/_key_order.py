@@ -6,6 +6,7 @@ transport's mutex.
 
 import math
 from collections import deque
+from collections.abc import Callable
 from enum import Enum, auto
 
 from ._deadline import Deadline
@@ -34,10 +35,13 @@ class _Queue:
         self.turns: deque[_Turn] = deque()
         self.served_at = -math.inf
         self._running: Deadline | None = None
+        # A reserved request also waits for the earlier parts of its batch.
+        self.batch_moved_at: Callable[[], float] = lambda: -math.inf
 
     def moved_at(self) -> float:
         """The running request may itself be waiting for a connection, in a queue that moves."""
-        return max(self.served_at, self._running.started_at) if self._running else self.served_at
+        moved_at = max(self.served_at, self.batch_moved_at())
+        return max(moved_at, self._running.started_at) if self._running else moved_at
 
     def has_writes(self) -> bool:
         return any(turn.kind is not _Kind.READ for turn in self.turns)
@@ -70,6 +74,8 @@ class KeyOrder:
 
     def join(self, request: Request, *, is_urgent: bool) -> None:
         """Sets `has_turn` on the request, now or later. An urgent one overtakes reads."""
+        if request.has_turn or request in self._turns:
+            return
         operation = request.operation
         if operation and request.write:
             kind = _Kind.PLAIN_WRITE if operation.is_plain else _Kind.ATOMIC_WRITE
@@ -88,6 +94,12 @@ class KeyOrder:
             request.has_turn = True
         else:
             request.deadline.enter_queue(queue.moved_at)
+
+    def reserve(self, request: Request, batch_moved_at: Callable[[], float]) -> None:
+        """Joins a request that will be sent later. Joining it again then changes nothing."""
+        self.join(request, is_urgent=False)
+        if request in self._turns:
+            self._queues[request.key].batch_moved_at = batch_moved_at
 
     def leave(self, request: Request) -> None:
         """If this is interrupted, calling it again completes it."""

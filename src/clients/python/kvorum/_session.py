@@ -1,6 +1,7 @@
 """The core of both clients: it admits calls, orders them by key, and hands them to a batcher."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from typing import TypeVar
 
 from ._batcher import Batcher, Submission
@@ -101,6 +102,19 @@ class Session:
             # Unlike `finally`, this also completes a cleanup that was itself interrupted.
             self._finish(batcher, submission)
             raise
+
+    @contextmanager
+    def reserve_turns(self, requests: list[Request]) -> Iterator[None]:
+        """Puts requests ahead of later calls to their keys. The block sends them in this order."""
+        try:
+            with self.transport.mutex:
+                for request in requests:
+                    self._key_order.reserve(request, lambda: self._batcher.moved_at)
+            yield
+        finally:
+            with self.transport.mutex:
+                for request in requests:
+                    self._key_order.leave(request)
 
     async def _wait_for_turn(self, request: Request) -> None:
         if not await request.deadline.wait_for(request.changed, lambda: request.has_turn):

@@ -162,6 +162,23 @@ def test_a_batch_behind_a_burst_on_one_key_keeps_the_time_for_its_other_keys(
     asyncio.run(main())
 
 
+def test_a_read_follows_the_last_part_of_an_earlier_batch_however_long_that_takes(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url) as kv:
+            first = [Operation.put("first", number) for number in range(20)]
+            fillers = [Operation.put(f"filler{number}", 0) for number in range(256)]
+            batch = kv.batch([*first, *fillers, Operation.put("last", "written")])
+            outcomes, last = await asyncio.gather(batch, kv.get("last"))
+            assert last == "written"
+            assert not any(outcome.failure for outcome in outcomes)
+
+    node = mock("store")
+    slow_down(node, monkeypatch)
+    asyncio.run(main())
+
+
 def test_a_loop_of_updates_pauses_for_rivals_and_longer_after_conflicts() -> None:
     def pause_after(*, writes: int, conflicts: int = 0, gap: float = 0) -> float:
         pacing = UpdatePacing()
