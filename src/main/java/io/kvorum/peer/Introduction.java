@@ -26,7 +26,7 @@ public final class Introduction {
 
     /**
      * Makes the first announcement, to be awaited before serving clients. Fails if the seed refuses this node, but not
-     * if the seed is down.
+     * if the seed is down or belongs to another cluster.
      */
     public Future<Void> first() {
         if (address == null) {
@@ -34,7 +34,7 @@ public final class Introduction {
         }
         told = peers.tell(address);
         return told.recover(failure -> {
-            if (isRefusal(failure)) {
+            if (isRefusal(failure) && !namesAnotherCluster(failure)) {
                 return Future.failedFuture(failure);
             }
             LOG.warn(
@@ -42,6 +42,13 @@ public final class Introduction {
                     failure.getMessage());
             return Future.succeededFuture();
         });
+    }
+
+    /** A seed's address may be mistyped or reused, which says nothing against this member. */
+    private boolean namesAnotherCluster(Throwable failure) {
+        String own = peers.settings().cluster();
+        return failure instanceof KvorumException known
+                && !own.equals(known.facts().getOrDefault("cluster", own));
     }
 
     /** Repeats the announcement if no member is reachable. To be called periodically. */

@@ -183,4 +183,15 @@ class WrongAddressSchedulesTest {
         site.cluster.changeAddress(site.node(2), "alias:7000");
         assertThat(site.join(1, 4, "alias:7000").cause()).hasMessageContaining("already used by node2");
     }
+
+    @Test
+    void member_starts_although_its_join_address_leads_to_a_cluster_with_another_name() {
+        other.boot(4, "cluster.join", "cluster.name=staging");
+        site.pass(1_000);
+
+        site.boot(3, "cluster.join=" + other.address(4));
+
+        site.start(3);
+        site.application.verify();
+    }
 }
