@@ -1,9 +1,6 @@
 package io.kvorum.sim.mistakes;
 
 import io.kvorum.check.History;
-import io.kvorum.check.Violation;
-import io.kvorum.check.Violation.Promise;
-import io.kvorum.cluster.ClusterId;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.version.ConflictPolicy;
@@ -52,10 +49,6 @@ public final class CarelessOperator {
             oneOf(mistakes).accept(oneOf(sites));
             sites.forEach(site -> site.awaitRest(RECOVERY_SECONDS));
             sites.forEach(site -> site.application.verify());
-            if (ClusterId.of(production.list(1))
-                    .equals(ClusterId.of(production.neighbour().list(1)))) {
-                throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The two clusters have merged");
-            }
         }
         return production.application.counts();
     }

@@ -35,6 +35,7 @@ final class Site {
     static final int MACHINES = 5;
 
     private static final long MILLI = 1_000_000;
+    private static final long STEP_MILLIS = 100;
     private static final int PATIENCE_SECONDS = 120;
 
     final SimCluster cluster;
@@ -244,18 +245,35 @@ final class Site {
     }
 
     void pass(long millis) {
-        cluster.time().run(millis * MILLI);
+        for (long left = millis; left > 0; left -= STEP_MILLIS) {
+            cluster.time().run(Math.min(left, STEP_MILLIS) * MILLI);
+            requireApart();
+        }
         cluster.history().verify();
         neighbour.cluster.history().verify();
     }
 
+    /** Namesakes in a merged cluster dispute their addresses without end, so the run must stop at once. */
+    private void requireApart() {
+        if (!Collections.disjoint(clusterIds(), neighbour.clusterIds())) {
+            throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The two clusters have merged");
+        }
+    }
+
+    private List<String> clusterIds() {
+        return IntStream.rangeClosed(1, MACHINES)
+                .boxed()
+                .flatMap(at -> ClusterId.of(list(at)).stream())
+                .toList();
+    }
+
     void within(int seconds, String what, BooleanSupplier condition) {
-        for (long waited = 0; !condition.getAsBoolean(); waited += 100) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += STEP_MILLIS) {
             if (waited > seconds * 1_000L) {
                 throw new Violation(
                         Promise.SERVES_AGAIN, name + " waited " + seconds + " s for " + what + ", with " + list(1));
             }
-            pass(100);
+            pass(STEP_MILLIS);
         }
     }
 }
