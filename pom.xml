@@ -100,6 +100,8 @@
               <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
               <!-- Error Prone needs this policy, and the classes must have the same bytes without it. -->
               <arg>-XDcompilePolicy=simple</arg>
+              <!-- By default the first use of each concatenation generates classes, which slows down every start and first call. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>
