@@ -37,7 +37,6 @@ import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.runtime.NodeDirectory;
 import io.kvorum.runtime.RocksTables;
 import io.kvorum.runtime.SecureEntropy;
-import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxContexts;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
@@ -91,9 +90,9 @@ final class NodeWiring {
     private final NodeTimers timers;
     private final boolean salvage;
     private final EventLoops loops;
-    private final Clock clock = new SystemClock();
+    private final Clock clock;
     private final Entropy entropy = new SecureEntropy();
-    private final NodeState state = new NodeState(clock, this::timeForIds, this::quotasInForce);
+    private final NodeState state;
     private final NodeView view;
     /** The clock for data. Certificates, tokens and signatures use the machine's clock instead. */
     private final ClusterClock clusterClock;
@@ -140,6 +139,8 @@ final class NodeWiring {
         this.config = config;
         this.conflicts = new ConflictSetting(config);
         this.timers = timers;
+        this.clock = timers.clock();
+        this.state = new NodeState(clock, this::timeForIds, this::quotasInForce);
         this.salvage = salvage;
         this.configFile = configFile;
         this.reloaded = new ReloadedSettings(config);

@@ -5,10 +5,12 @@ import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,8 +40,8 @@ class EventBusKvClientTest extends KvClientContract {
     }
 
     @Override
-    KvClient clientWithTimeout(Duration timeout) {
-        return KvClient.eventBus(vertx, "node1", timeout);
+    <T> Future<T> timingOut(Duration timeout, Function<KvClient, Future<T>> call) {
+        return call.apply(KvClient.eventBus(vertx, "node1", timeout));
     }
 
     @Override

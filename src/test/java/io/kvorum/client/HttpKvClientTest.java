@@ -5,11 +5,14 @@ import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.transport.HttpTransport;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +26,7 @@ class HttpKvClientTest extends KvClientContract {
     private KvClient client;
 
     @BeforeAll
-    static void shareVertx(Vertx provided) {
+    static void shareVertx(@ProvidedBy(OneEventLoop.class) Vertx provided) {
         vertx = provided;
     }
 
@@ -45,8 +48,12 @@ class HttpKvClientTest extends KvClientContract {
     }
 
     @Override
-    KvClient clientWithTimeout(Duration timeout) {
-        return KvClient.http(vertx, KvClientOptions.of(node.endpoint()).timeout(timeout));
+    <T> Future<T> timingOut(Duration timeout, Function<KvClient, Future<T>> call) {
+        VirtualClientTime time = new VirtualClientTime(vertx);
+        KvClient timed = time.client(KvClientOptions.of(node.endpoint()).timeout(timeout));
+        // Connecting times out on real time, so a patient read does it.
+        await(timed.get("a", GetOptions.DEFAULT.timeout(Duration.ofSeconds(30))));
+        return time.complete(call.apply(timed)).eventually(timed::close);
     }
 
     @Override

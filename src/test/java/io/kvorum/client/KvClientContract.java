@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +30,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What every {@link KvClient} does, whatever carries it. */
 abstract class KvClientContract {
     private static final Duration SHORT = Duration.ofMillis(200);
+    private static final Duration LONG = Duration.ofHours(1);
 
     abstract KvClient client();
 
-    /** A further client of the same node. */
-    abstract KvClient clientWithTimeout(Duration timeout);
+    /** Makes a call with a further client of the node. Its timeout expires only after the request has arrived. */
+    abstract <T> Future<T> timingOut(Duration timeout, Function<KvClient, Future<T>> call);
 
     abstract FakeStore store();
 
@@ -152,9 +154,9 @@ abstract class KvClientContract {
 
     @Test
     void read_options_reach_the_node() {
-        await(client().get("k", GetOptions.DEFAULT.r("quorum").timeout(Duration.ofSeconds(2))));
+        await(client().get("k", GetOptions.DEFAULT.r("quorum").timeout(Duration.ofSeconds(20))));
         assertThat(store().lastRequest.getString("r")).isEqualTo("quorum");
-        assertThat(store().lastRequest.getInteger("timeoutMs")).isBetween(1, 1800);
+        assertThat(store().lastRequest.getInteger("timeoutMs")).isBetween(1, 18_000);
 
         await(client().get("k"));
         assertThat(store().lastRequest.fieldNames()).containsExactly("key");
@@ -164,13 +166,13 @@ abstract class KvClientContract {
     void write_options_reach_the_node() {
         PutOptions options = PutOptions.DEFAULT
                 .w(2)
-                .timeout(Duration.ofSeconds(2))
+                .timeout(Duration.ofSeconds(20))
                 .context("token")
                 .returnBody(true);
         PutResult put = await(client().put("k", Value.text("v"), options));
         JsonObject request = store().lastRequest;
         assertThat(request.getString("w")).isEqualTo("2");
-        assertThat(request.getInteger("timeoutMs")).isBetween(1, 1800);
+        assertThat(request.getInteger("timeoutMs")).isBetween(1, 18_000);
         assertThat(request.getString("context")).isEqualTo("token");
         assertThat(put.siblings()).extracting(SiblingView::value).containsExactly(Value.text("v"));
 
@@ -280,19 +282,18 @@ abstract class KvClientContract {
 
     @Test
     void silence_leaves_a_write_unknown_and_a_read_unavailable() {
-        // In a cold JVM the first connection takes longer than the timeout, and the write would not be sent.
-        await(client().get("a", GetOptions.DEFAULT.timeout(Duration.ofSeconds(30))));
         UnknownOutcomeException put = failure(
-                client().put(FakeStore.SILENCE, Value.text("v"), PutOptions.DEFAULT.timeout(SHORT)),
+                timingOut(LONG, kv -> kv.put(FakeStore.SILENCE, Value.text("v"), PutOptions.DEFAULT.timeout(SHORT))),
                 UnknownOutcomeException.class);
         assertThat(put.code()).contains(FailureCode.OUTCOME_UNKNOWN);
         assertThat(put.status()).isZero();
         assertThat(put).hasMessageContaining("The write was sent and may or may not have been applied");
         failure(
-                client().delete(FakeStore.SILENCE, DeleteOptions.DEFAULT.timeout(SHORT)),
+                timingOut(LONG, kv -> kv.delete(FakeStore.SILENCE, DeleteOptions.DEFAULT.timeout(SHORT))),
                 UnknownOutcomeException.class);
-        UnavailableException get =
-                failure(client().get(FakeStore.SILENCE, GetOptions.DEFAULT.timeout(SHORT)), UnavailableException.class);
+        UnavailableException get = failure(
+                timingOut(LONG, kv -> kv.get(FakeStore.SILENCE, GetOptions.DEFAULT.timeout(SHORT))),
+                UnavailableException.class);
         assertThat(get.code()).contains(FailureCode.UNAVAILABLE);
     }
 
@@ -384,13 +385,13 @@ abstract class KvClientContract {
     @Test
     void list_options_reach_the_node_whatever_their_characters() {
         String odd = "a&b=c %/\n+é";
-        await(client().list(new ListOptions(odd, odd, 7, true, Duration.ofSeconds(2))));
+        await(client().list(new ListOptions(odd, odd, 7, true, Duration.ofSeconds(20))));
         JsonObject request = store().lastRequest;
         assertThat(request.getString("prefix")).isEqualTo(odd);
         assertThat(request.getString("after")).isEqualTo(odd);
         assertThat(request.getInteger("limit")).isEqualTo(7);
         assertThat(request.getBoolean("values")).isTrue();
-        assertThat(request.getInteger("timeoutMs")).isBetween(1, 1800);
+        assertThat(request.getInteger("timeoutMs")).isBetween(1, 18_000);
         failure(client().list(ListOptions.of("\uD83D")), RejectedException.class);
         failure(client().count("\uD83D"), RejectedException.class);
     }
@@ -476,11 +477,8 @@ abstract class KvClientContract {
         for (int i = 0; i < 256; i++) {
             requests.add(BatchRequest.put("later", Value.text("x"), PutOptions.DEFAULT.timeout(SHORT)));
         }
-        // A batch waits at least for the client's own timeout. The read connects it beforehand.
-        KvClient impatient = clientWithTimeout(Duration.ofSeconds(1));
-        await(impatient.get("a", GetOptions.DEFAULT.timeout(Duration.ofSeconds(30))));
-        List<BatchOutcome> outcomes = await(impatient.batch(requests));
-        await(impatient.close());
+        // A batch waits at least for the client's own timeout.
+        List<BatchOutcome> outcomes = await(timingOut(SHORT, kv -> kv.batch(requests)));
         assertThat(outcomes.get(0).failure()).isInstanceOf(UnknownOutcomeException.class);
         assertThat(outcomes.get(1).failure()).isInstanceOf(UnavailableException.class);
         assertThat(outcomes.get(257).failure()).isInstanceOf(UnavailableException.class);

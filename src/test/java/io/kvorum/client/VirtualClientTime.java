@@ -55,6 +55,11 @@ public final class VirtualClientTime {
         return time.clock().wallMillis();
     }
 
+    /** Schedules a fake node's task. Call it on the event loop. */
+    public void after(long delayMillis, Runnable task) {
+        time.scheduler().after(delayMillis, task);
+    }
+
     /** Lets time pass until the call has ended, and returns the call. */
     public <T> Future<T> complete(Future<T> call) {
         long deadline = wallMillis() + MAX_MILLIS;

@@ -33,7 +33,7 @@ class PublicLwwAnswersTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        nodes = new TestNodes(directory).with("node.zone=eu-1", "storage.quotas=quota/=1KiB");
+        nodes = new TestNodes(directory).withLongTimeouts().with("node.zone=eu-1", "storage.quotas=quota/=1KiB");
         nodes.start(1);
         String ready = nodes.url("node1", "/health/ready");
         Awaitility.await().until(() -> Http.get(ready).header("X-Kvorum-Time") != null);

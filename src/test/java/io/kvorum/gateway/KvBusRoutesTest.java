@@ -20,7 +20,7 @@ import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.runtime.SystemClock;
+import io.kvorum.testing.ManualClock;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Dot;
@@ -48,6 +48,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The event bus as a verticle sees it that has none of Kvorum's classes. */
 @ExtendWith(VertxExtension.class)
 class KvBusRoutesTest {
+    private static final ManualClock CLOCK = new ManualClock();
     private static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
     private static final QuorumResult EVIDENCE = new QuorumResult(3, 2, 2, List.of("node1", "node2"), true);
     private static Vertx vertx;
@@ -61,7 +62,7 @@ class KvBusRoutesTest {
             asked = question instanceof Read read ? read.request() : ((Write) question).request();
             return coordinator.apply(asked);
         });
-        new KvBusRoutes(vertx, KvorumConfig.defaults(), new SystemClock(), new FollowerLimit(0)).start();
+        new KvBusRoutes(vertx, KvorumConfig.defaults(), CLOCK, new FollowerLimit(0)).start();
     }
 
     private static JsonObject ask(String operation, Object message) {
@@ -90,7 +91,7 @@ class KvBusRoutesTest {
         Versioned world = state(sibling("a", Value.text("world")));
         holds(world);
         JsonObject reply =
-                ask("get", new JsonObject().put("key", "hello").put("r", 2).put("timeoutMs", 500));
+                ask("get", new JsonObject().put("key", "hello").put("r", 2).put("timeoutMs", 27_000));
         assertThat(reply)
                 .isEqualTo(new JsonObject()
                         .put("key", "hello")
@@ -112,7 +113,7 @@ class KvBusRoutesTest {
                                         .put("strict", true)));
         ReadRequest request = (ReadRequest) asked;
         assertThat(request.r()).isEqualTo(QuorumLevel.of(2));
-        assertThat(request.deadlineNanos() - System.nanoTime()).isLessThan(500_000_000L);
+        assertThat(request.deadlineNanos() - CLOCK.nanoTime()).isEqualTo(27_000_000_000L);
     }
 
     @Test

@@ -201,7 +201,7 @@ class AccessMatrixTest {
 
     /** Two members of a cluster that node3 has left for good. */
     private TestNodes guarded(Function<String, List<String>> proof) {
-        TestNodes nodes = new TestNodes(directory.resolve("data"));
+        TestNodes nodes = new TestNodes(directory.resolve("data")).withLongTimeouts();
         nodes.start(3);
         Awaitility.await()
                 .until(() -> Http.put(nodes.url("node1", "/kv/first"), "v", "If-None-Match", "*")
@@ -231,6 +231,7 @@ class AccessMatrixTest {
                         .fieldNames())
                 .doesNotContain("error");
         Awaitility.await()
+                .pollDelay(Duration.ZERO)
                 .until(() -> Http.get(nodes.url("node1", "/health/serving")).status() == 200);
         List<Row> rows = rows();
         List<String> wrong = new ArrayList<>();

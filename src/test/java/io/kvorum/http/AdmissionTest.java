@@ -18,6 +18,7 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -151,25 +152,23 @@ class AdmissionTest {
     }
 
     private static ApiFixture closingSilentConnectionsSoon() {
-        return closingSilentConnectionsAfter(2_000);
-    }
 
-    private static ApiFixture closingSilentConnectionsAfter(int millis) {
-        return ApiFixture.serving(
+        return ApiFixture.paused(
                 "quorum.peerTimeoutMs=1000",
                 "quorum.timeoutMs=1000",
                 "quorum.maxTimeoutMs=1000",
-                "http.idleTimeoutMs=" + millis);
+                "http.idleTimeoutMs=2000");
     }
 
     @Test
     void a_body_that_takes_long_keeps_no_memory_for_what_has_not_come() {
-        try (ApiFixture api = closingSilentConnectionsAfter(10_000)) {
+        try (ApiFixture api = closingSilentConnectionsSoon()) {
             try (RawHttp slow = api.connect()) {
                 slow.write(announced(1_000_000).replace("?timeoutMs=30000", ""));
                 await().until(() -> api.meters.scrape().contains("kvorum_http_body_memory_bytes 1000000.0"));
-                await().until(() -> {
+                await().atMost(Duration.ofMinutes(1)).until(() -> {
                     slow.write("x".repeat(1_000));
+                    api.clock.step(60);
                     return api.meters.scrape().contains("kvorum_http_body_memory_bytes 62500.0");
                 });
                 assertThat(api.admission.requests()).isOne();
@@ -200,6 +199,8 @@ class AdmissionTest {
                 RawHttp half = api.connect()) {
             half.write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
                     + "Content-Length: 100000\r\n\r\nhalf");
+            await().until(() -> api.admission.requests() == 1);
+            api.clock.resume();
             RawHttp.Answer answer = half.read();
             assertThat(answer.status()).isEqualTo(408);
             assertThat(answer.header("Connection")).isEqualTo("close");
@@ -215,19 +216,20 @@ class AdmissionTest {
     }
 
     @Test
-    void the_deadline_of_a_write_begins_when_its_body_is_there() throws Exception {
-        try (ApiFixture api = ApiFixture.serving();
+    void the_deadline_of_a_write_begins_when_its_body_is_there() {
+        try (ApiFixture api = ApiFixture.paused();
                 RawHttp slow = api.connect()) {
             api.coordinator = message -> Future.succeededFuture(ApiFixture.written("a", ApiFixture.text("slow")));
-            long begun = System.nanoTime();
-            slow.write("PUT /kv/a?timeoutMs=50 HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
+
+            slow.write("PUT /kv/a?timeoutMs=30000 HTTP/1.1\r\nHost: x\r\nContent-Type: text/plain\r\n"
                     + "Content-Length: 4\r\n\r\nsl");
-            await().until(() -> api.admission.requests() == 1 && System.nanoTime() - begun > 200_000_000);
-            long half = System.nanoTime();
+            await().until(() -> api.admission.requests() == 1);
+            api.clock.step(200);
             slow.write("ow");
 
             assertThat(slow.read().status()).isEqualTo(200);
-            assertThat(api.lastAsked(WriteRequest.class).deadlineNanos() - half).isPositive();
+            assertThat(api.lastAsked(WriteRequest.class).deadlineNanos() - api.clock.nanoTime())
+                    .isEqualTo(30_000_000_000L);
         }
     }
 
@@ -238,6 +240,7 @@ class AdmissionTest {
             half.write(announced(100_000).replace("?timeoutMs=30000", ""));
             await().until(() -> api.admission.requests() == 1);
             api.status = HealthSource.Status.STOPPING;
+            api.clock.resume();
 
             assertThat(half.read().json().getString("code")).isEqualTo("not_ready");
             assertThat(half.isClosedByServer()).isTrue();

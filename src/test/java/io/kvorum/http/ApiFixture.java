@@ -32,9 +32,9 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.WriteAnswer;
 import io.kvorum.ring.Ring;
 import io.kvorum.runtime.FileWatch;
-import io.kvorum.runtime.SystemClock;
 import io.kvorum.testing.Configs;
 import io.kvorum.testing.ForgottenLevels;
+import io.kvorum.testing.PausableClock;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.Rings;
 import io.kvorum.version.Dot;
@@ -63,6 +63,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
     static final String NODE = "node1";
     public static final HybridTimestamp TIME = HybridTimestamp.of(1_763_846_033_123L, 7);
 
+    public final PausableClock clock = new PausableClock();
     public final Queue<Object> asked = new ConcurrentLinkedQueue<>();
     public final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     public volatile Function<Object, Future<?>> coordinator =
@@ -105,6 +106,13 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         return new ApiFixture(true, settings).deployed();
     }
 
+    /** The same with a paused {@link #clock}, so that no connection or upload times out before the test is ready. */
+    public static ApiFixture paused(String... settings) {
+        ApiFixture fixture = new ApiFixture(true, settings);
+        fixture.clock.pause();
+        return fixture.deployed();
+    }
+
     /** An API behind which neither coordinator nor storage listens. */
     static ApiFixture alone() {
         return new ApiFixture(false).deployed();
@@ -128,7 +136,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
         }
         load = new ServerLoad(config.limits(), false, 1, () -> BODY_BYTES, meters);
         admission = load.admission();
-        access = new AccessControl(config, new SystemClock(), meters);
+        access = new AccessControl(config, clock, meters);
         access.watch(files, vertx);
         api = newApi();
         return api.attachTo(vertx.createHttpServer(api.serverOptions()))
@@ -159,7 +167,7 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 vertx,
                 new NodeBus(new VertxBus(vertx), NODE),
                 () -> config,
-                new SystemClock(),
+                clock,
                 meters,
                 health,
                 readGate,

@@ -38,7 +38,7 @@ class AccountNodesTest {
 
     @BeforeEach
     void prepare() {
-        nodes = new TestNodes(directory.resolve("data"));
+        nodes = new TestNodes(directory.resolve("data")).withLongTimeouts();
         accounts = new TestAccounts(directory.resolve("accounts.json"));
         root = accounts.bearer("root", null, Rights.ALL);
     }

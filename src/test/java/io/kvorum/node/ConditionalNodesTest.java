@@ -17,6 +17,7 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.TestNodes;
+import io.kvorum.testing.Timeouts;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class ConditionalNodesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        nodes = new TestNodes(directory).with("quorum.timeoutMs=20000");
+        nodes = new TestNodes(directory).withLongTimeouts();
         nodes.start(3);
         KvClientOptions options = KvClientOptions.of(nodes.address("node3"), nodes.address("node2"));
         clients = Map.of(
@@ -190,7 +191,9 @@ class ConditionalNodesTest {
             createToRemove(clients.get(i % 2 == 0 ? "bus" : "http"), "one-dead-" + i);
         }
         stop("node2");
-        Http.Answer alone = Http.put(nodes.url("node1", "/kv/alone?timeoutMs=300"), "v", "If-None-Match", "*");
+        Http.Answer alone = Timeouts.doubleUntil(
+                millis -> Http.put(nodes.url("node1", "/kv/alone?timeoutMs=" + millis), "v", "If-None-Match", "*"),
+                answer -> answer.status() != 504);
         assertThat(alone.status()).as(alone.body()).isEqualTo(503);
         assertThat(Http.get(nodes.url("node1", "/internal/fetch/alone")).body()).doesNotContain("\"value\"");
     }

@@ -47,7 +47,7 @@ class CounterNodesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        nodes = new TestNodes(directory).with("quorum.timeoutMs=20000");
+        nodes = new TestNodes(directory).withLongTimeouts();
         nodes.start(3);
         ofEachNode = ALL.stream()
                 .map(node -> KvClient.eventBus(nodes.vertx(node), node, NodesTest.PATIENCE))

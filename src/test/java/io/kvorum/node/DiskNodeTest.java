@@ -21,7 +21,8 @@ class DiskNodeTest {
     @Test
     void a_node_keeps_its_keys_over_restarts_with_either_engine() {
         List<String> engines = List.of("memory", "disk", "disk", "memory");
-        try (TestNodes nodes = new TestNodes(directory).withOwn(id -> List.of("storage.engine=" + engine))) {
+        try (TestNodes nodes =
+                new TestNodes(directory).withLongTimeouts().withOwn(id -> List.of("storage.engine=" + engine))) {
             for (int incarnation = 0; incarnation < engines.size(); incarnation++) {
                 engine = engines.get(incarnation);
                 if (incarnation == 0) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of whole nodes. Those of one test have a directory to themselves, and are stopped when it ends. */
@@ -22,8 +23,12 @@ public abstract class NodesTest {
     protected TestNodes nodes;
 
     @BeforeEach
-    void prepareNodes() {
+    void prepareNodes(TestInfo test) {
         nodes = new TestNodes(directory);
+        // Untagged tests belong to `mvn verify`, which must pass on any machine.
+        if (test.getTags().isEmpty()) {
+            nodes.withLongTimeouts();
+        }
     }
 
     @AfterEach

@@ -46,6 +46,7 @@ class QuotaNodesTest extends CliTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         nodes = new TestNodes(directory)
+                .withLongTimeouts()
                 .with(
                         "quorum.n=2",
                         "quorum.w=2",
@@ -172,7 +173,8 @@ class QuotaNodesTest extends CliTest {
 
     @Test
     void a_write_that_adds_a_sibling_grows_and_one_that_replaces_it_does_not(@TempDir Path directory) {
-        try (TestNodes one = new TestNodes(directory).with("conflicts=siblings", "storage.quotas=k=10")) {
+        try (TestNodes one =
+                new TestNodes(directory).withLongTimeouts().with("conflicts=siblings", "storage.quotas=k=10")) {
             one.start("node1");
             String url = one.url("node1", "/kv/k");
             String context = Http.put(url, "one").json().getString("context");
@@ -185,7 +187,7 @@ class QuotaNodesTest extends CliTest {
 
     @Test
     void status_and_usage_show_a_quota_as_used_up_while_it_refuses_although_some_room_is_left(@TempDir Path directory) {
-        try (TestNodes one = new TestNodes(directory).with("storage.quotas=k=40000")) {
+        try (TestNodes one = new TestNodes(directory).withLongTimeouts().with("storage.quotas=k=40000")) {
             one.start("node1");
             Map<String, String> server = Map.of("KVORUM_SERVER", one.address("node1"));
             assertThat(Http.put(one.url("node1", "/kv/k1"), ENTRY).status()).isEqualTo(200);

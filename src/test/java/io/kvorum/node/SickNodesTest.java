@@ -36,7 +36,7 @@ class SickNodesTest {
 
     @BeforeEach
     void prepare(@TempDir Path directory) {
-        nodes = new TestNodes(directory);
+        nodes = new TestNodes(directory).withLongTimeouts();
     }
 
     @AfterEach
@@ -114,7 +114,7 @@ class SickNodesTest {
                 assertThat(new String(connection.read().body(), UTF_8)).contains("deadline_expired", "was paused");
             }
         }
-        assertThat(get("node1", "/kv/order").body()).contains("paid");
+        assertThat(get("node1", "/kv/order?timeoutMs=20000").body()).contains("paid");
         payOrder();
     }
 

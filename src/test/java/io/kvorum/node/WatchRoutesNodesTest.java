@@ -49,7 +49,7 @@ class WatchRoutesNodesTest {
 
     @Test
     void a_stream_ends_with_its_node_and_resumes_on_another_where_a_wait_hears_of_a_write() {
-        try (TestNodes nodes = new TestNodes(directory)) {
+        try (TestNodes nodes = new TestNodes(directory).withLongTimeouts()) {
             nodes.start(3);
             put(nodes, "node2", "/kv/app/a", "one");
             String id;
@@ -88,7 +88,7 @@ class WatchRoutesNodesTest {
 
     @Test
     void the_event_bus_watches_and_waits() {
-        try (TestNodes nodes = new TestNodes(directory)) {
+        try (TestNodes nodes = new TestNodes(directory).withLongTimeouts()) {
             nodes.start(1);
             put(nodes, "node1", "/kv/app/a", "one");
             JsonObject follower = await(ask(nodes, "watch", JsonObject.of("key", "app/a", "state", true)));
@@ -114,7 +114,7 @@ class WatchRoutesNodesTest {
 
     @Test
     void both_are_refused_while_the_cluster_is_upgraded() {
-        try (TestNodes nodes = new TestNodes(directory).with("cluster.maxLevel=4")) {
+        try (TestNodes nodes = new TestNodes(directory).withLongTimeouts().with("cluster.maxLevel=4")) {
             nodes.start(1);
             for (String target : List.of(WATCH, "/kv/app/a?wait=1s")) {
                 JsonObject problem = RawHttp.send(nodes.node("node1").port(), "GET", target, null)

@@ -30,7 +30,7 @@ class WriteIdNodesTest {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         shop = accounts.bearer("shop", null, Rights.ALL);
         billing = accounts.bearer("billing", null, Rights.ALL);
-        nodes = new TestNodes(directory.resolve("data"));
+        nodes = new TestNodes(directory.resolve("data")).withLongTimeouts();
         nodes.with(accounts.setting()).startUnmet("node1");
     }
 

@@ -25,7 +25,7 @@ public final class OneNode implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        nodes = new TestNodes(directory.get()).with("quorum.timeoutMs=20000");
+        nodes = new TestNodes(directory.get()).withLongTimeouts();
         nodes.startUnmet(ID);
         client = KvClient.http(vertx(), options());
     }

@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -25,15 +27,17 @@ import org.awaitility.core.ConditionFactory;
 public final class TestNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(40);
-    private static final NodeTimers SHORT_TIMERS = new NodeTimers(100, 50, 400, 0, 4_000);
+    private static final Duration SKIP = Duration.ofMillis(400);
 
     private final Path directory;
+    private final SkippingClock clock = new SkippingClock();
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
     private final Map<String, Vertx> vertxes = new ConcurrentSkipListMap<>();
+    private List<String> timeouts = List.of();
     private List<String> shared = List.of();
     private Function<String, List<String>> own = id -> List.of();
-    private NodeTimers timers = SHORT_TIMERS;
+    private NodeTimers timers = new NodeTimers(100, 50, 400, 0, 4_000, clock);
 
     /** @param directory where all of them keep their data */
     public TestNodes(Path directory) {
@@ -52,6 +56,12 @@ public final class TestNodes implements AutoCloseable {
         return this;
     }
 
+    /** For tests in which no request should time out, even in a cold JVM on a busy machine. Other settings override these. */
+    public TestNodes withLongTimeouts() {
+        timeouts = List.of("quorum.timeoutMs=20000", "quorum.peerTimeoutMs=20000");
+        return this;
+    }
+
     /** For tests that stop nodes under load, or depend in another way on the timers of production. */
     public TestNodes withDefaultTimers() {
         NodeTimers usual = NodeTimers.DEFAULT;
@@ -61,7 +71,8 @@ public final class TestNodes implements AutoCloseable {
                 usual.farewellMillis(),
                 usual.peerStartupWaitMillis(),
                 0,
-                usual.applicationStopMillis());
+                usual.applicationStopMillis(),
+                clock);
         return this;
     }
 
@@ -99,6 +110,21 @@ public final class TestNodes implements AutoCloseable {
                 .atMost(PATIENCE.multipliedBy(Math.max(1, ports.size() / 2 - 1)))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL);
+    }
+
+    /**
+     * Waits for background work while the nodes' time runs about ten times faster, which also shortens their timeouts. After skipping
+     * {@code maxSkipped}, time runs normally again, so that a slow machine can finish the work.
+     */
+    public void fastForwardUntil(Duration maxSkipped, Callable<Boolean> condition) {
+        AtomicLong skips = new AtomicLong(maxSkipped.dividedBy(SKIP));
+        patiently().atMost(PATIENCE.multipliedBy(2).plus(maxSkipped)).until(() -> {
+            boolean holds = condition.call();
+            if (!holds && skips.getAndDecrement() > 0) {
+                clock.skip(SKIP.toMillis());
+            }
+            return holds;
+        });
     }
 
     private JsonObject topology(String id) {
@@ -231,6 +257,7 @@ public final class TestNodes implements AutoCloseable {
         List<String> settings = new ArrayList<>(List.of(
                 "node.id=" + id, "node.dataDir=" + directory, "http.port=" + ports.get(id), "cluster.peers=" + peers));
         settings.add(TestLoops.setting(id));
+        settings.addAll(timeouts);
         settings.addAll(shared);
         settings.addAll(own.apply(id));
         settings.addAll(List.of(more));
@@ -265,10 +292,9 @@ public final class TestNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        for (String id : List.copyOf(nodes.keySet())) {
-            await(nodes.remove(id).stop().otherwiseEmpty());
-        }
-        vertxes.values().forEach(vertx -> await(vertx.close()));
+        await(Future.join(nodes.values().stream().map(Node::stop).toList()).otherwiseEmpty());
+        nodes.clear();
+        await(Future.join(vertxes.values().stream().map(Vertx::close).toList()));
         vertxes.clear();
     }
 }

@@ -1,5 +1,8 @@
 package io.kvorum.node.settings;
 
+import io.kvorum.port.Clock;
+import io.kvorum.runtime.SystemClock;
+
 /**
  * A node's fixed time intervals, which no setting changes. Tests of whole nodes shorten them.
  *
@@ -11,12 +14,24 @@ package io.kvorum.node.settings;
  * @param warmUpMillis the maximum time that a restarted node delays a rolling restart while it warms up; see
  *     {@code WarmUp}
  * @param applicationStopMillis the maximum time that a node in a closing Vert.x waits for the application's verticles to stop
+ * @param clock the node's clock, which tests move forward instead of waiting
  */
 public record NodeTimers(
         long tickMillis,
         long farewellMillis,
         long peerStartupWaitMillis,
         long warmUpMillis,
-        long applicationStopMillis) {
+        long applicationStopMillis,
+        Clock clock) {
     public static final NodeTimers DEFAULT = new NodeTimers(500, 250, 2_000, 10_000, 20_000);
+
+    /** Intervals on the system's clock. */
+    public NodeTimers(
+            long tickMillis,
+            long farewellMillis,
+            long peerStartupWaitMillis,
+            long warmUpMillis,
+            long applicationStopMillis) {
+        this(tickMillis, farewellMillis, peerStartupWaitMillis, warmUpMillis, applicationStopMillis, new SystemClock());
+    }
 }

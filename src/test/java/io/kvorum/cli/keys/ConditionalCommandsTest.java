@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConditionalCommandsTest extends CliTest {
     @Test
     void a_script_creates_replaces_and_deletes_on_a_single_node(@TempDir Path directory) {
-        try (TestNodes nodes = new TestNodes(directory)) {
-            nodes.with("quorum.timeoutMs=20000").start(1);
+        try (TestNodes nodes = new TestNodes(directory).withLongTimeouts()) {
+            nodes.start(1);
             Map<String, String> env = Map.of("KVORUM_SERVER", nodes.address("node1"));
             run(env, "put", "k", "one", "--if-absent").succeeded();
             String first = run(env, "get", "k", "-o", "etag", "--r", "linearizable")

@@ -7,6 +7,7 @@ import io.kvorum.cli.command.Target;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.FakeHttpNode;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.testing.Timeouts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,11 +123,11 @@ class KeyCommandsTest extends CliTest {
 
     @Test
     void options_reach_the_node() {
-        run("put", "k", "v", "--w", "all", "--context", "token", "--timeout", "2000")
+        run("put", "k", "v", "--w", "all", "--context", "token", "--timeout", "20000")
                 .succeeded();
         assertThat(node.lastRequest().getString("w")).isEqualTo("all");
         assertThat(node.lastRequest().getString("context")).isEqualTo("token");
-        assertThat(node.lastRequest().getInteger("timeoutMs")).isLessThan(2000);
+        assertThat(node.lastRequest().getInteger("timeoutMs")).isLessThan(20_000);
         run("get", "k", "--r", "1").succeeded();
         assertThat(node.lastRequest().getString("r")).isEqualTo("1");
         run("delete", "k", "--w=2", "--context=other").succeeded();
@@ -243,11 +245,21 @@ class KeyCommandsTest extends CliTest {
                 .doesNotContain("--server");
     }
 
+    /** Each attempt has its own key, so that the late request of an earlier one does not count. */
+    private Outcome timingOutAtNode(String method, String command) {
+        AtomicInteger key = new AtomicInteger();
+        return Timeouts.doubleUntil(
+                millis -> run((command.replace("KEY", "k" + key.incrementAndGet()) + " --retry-writes=false --timeout "
+                                + millis)
+                        .split(" ")),
+                outcome -> node.requests().stream().anyMatch(request -> request.startsWith(method + " /kv/k" + key)));
+    }
+
     @Test
     void a_silent_server_leaves_a_write_unknown_and_exits_5() {
         node.fallSilent();
-        run("put", "k", "v", "--timeout", "1500", "--retry-writes=false").failed(5, "outcome_unknown");
-        run("delete", "k", "--timeout", "1500", "--retry-writes=false").failed(5, "outcome_unknown");
+        timingOutAtNode("PUT", "put KEY v").failed(5, "outcome_unknown");
+        timingOutAtNode("DELETE", "delete KEY").failed(5, "outcome_unknown");
         // By default a write first asks for the time, and so is never sent.
         run("put", "k", "v", "--timeout", "200").failed(5, "unavailable");
         run("get", "k", "--timeout", "200").failed(5, "unavailable");

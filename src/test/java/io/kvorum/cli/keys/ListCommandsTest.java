@@ -7,6 +7,7 @@ import io.kvorum.cli.Main;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.ReaderGoneException;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.testing.Timeouts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -240,7 +241,10 @@ class ListCommandsTest extends CliTest {
         run("list").failed(4, "level_not_reached");
         run("count").failed(4, "level_not_reached");
         node.failWith(FailureCode.READ_QUORUM_UNAVAILABLE);
-        run("delete", "--all", "--yes", "--timeout", "1500").failed(5, "read_quorum_unavailable");
+        Timeouts.doubleUntil(
+                        millis -> run("delete", "--all", "--yes", "--timeout", millis + "ms"),
+                        outcome -> outcome.err().contains("read_quorum_unavailable"))
+                .failed(5, "read_quorum_unavailable");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.kvorum.client.transport;
 
-import static io.kvorum.testing.Futures.await;
-import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.AddOptions;
@@ -19,8 +17,10 @@ import io.kvorum.client.PutResult;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.client.VirtualClientTime;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Attempt;
+import io.kvorum.testing.Futures;
 import io.kvorum.version.Value;
 import io.kvorum.version.Window;
 import io.vertx.core.Future;
@@ -33,20 +33,18 @@ import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two scripted nodes that pass every probe. The deadline is a day, so no call ends by waiting for it. */
+/** Two scripted nodes that pass every probe, on virtual time. The deadline is a day, so no call ends by waiting for it. */
 @ExtendWith(VertxExtension.class)
 class RetriesTest {
     /** Its window lasts about a minute before the client has measured its line, so it is not hedged during a test. */
@@ -61,6 +59,7 @@ class RetriesTest {
     private volatile Consumer<Sent> script = Sent::succeed;
     private volatile boolean takesIds = true;
     private Vertx vertx;
+    private VirtualClientTime time;
     private FakeHttpNode first;
     private KvClientOptions options;
     private KvClient client;
@@ -108,20 +107,21 @@ class RetriesTest {
     @BeforeEach
     void start(@ProvidedBy(OneEventLoop.class) Vertx provided) {
         vertx = provided;
+        time = new VirtualClientTime(vertx);
         first = node(1);
         options = KvClientOptions.of(first.endpoint(), node(2).endpoint())
                 .timeout(Duration.ofDays(1))
                 .backoff(Duration.ofDays(1))
                 .connectTimeout(Duration.ofMinutes(1))
                 .connections(200);
-        client = KvClient.http(vertx, options);
+        client = time.client(options);
     }
 
     private FakeHttpNode node(int number) {
         FakeHttpNode node = FakeHttpNode.start(vertx);
         node.overrideWithBody((request, body) -> {
             if (takesIds) {
-                request.response().putHeader(Attempt.TIME_HEADER, Long.toString(System.currentTimeMillis()));
+                request.response().putHeader(Attempt.TIME_HEADER, Long.toString(time.wallMillis()));
             }
             if (request.path().startsWith("/kv") && !body.toString().equals("[{}]")) {
                 Sent call = new Sent(number, request, body.toString());
@@ -132,6 +132,14 @@ class RetriesTest {
             }
         });
         return node;
+    }
+
+    private <T> T await(Future<T> call) {
+        return Futures.await(call.isComplete() ? call : time.complete(call));
+    }
+
+    private <E extends Throwable> E failure(Future<?> call, Class<E> type) {
+        return Futures.failure(time.complete(call), type);
     }
 
     private void script(Consumer<Sent> atFirst, Consumer<Sent> atSecond) {
@@ -169,11 +177,9 @@ class RetriesTest {
     @ValueSource(strings = {"old cluster", "turned off", "one connection"})
     void a_write_without_an_id_is_sent_once(String why) {
         takesIds = !why.equals("old cluster");
-        client = KvClient.http(
-                vertx,
-                KvClientOptions.fromJson(options.retryWrites(!why.equals("turned off"))
-                        .connections(why.equals("one connection") ? 1 : 2)
-                        .toJson()));
+        client = time.client(KvClientOptions.fromJson(options.retryWrites(!why.equals("turned off"))
+                .connections(why.equals("one connection") ? 1 : 2)
+                .toJson()));
         script(call -> call.request.connection().close(), Sent::succeed);
         failure(client.add("k", 1), UnknownOutcomeException.class);
         assertThat(sent).extracting(call -> call.request.query()).containsExactly("add=1");
@@ -227,7 +233,7 @@ class RetriesTest {
     void the_refusal_of_a_first_attempt_is_ignored_once_its_twin_was_sent() {
         script(call -> {}, twin -> {
             sent.get(0).refuse(FailureCode.NOT_FOUND);
-            vertx.setTimer(20, later -> twin.succeed());
+            time.after(20, () -> twin.succeed());
         });
         assertThat(await(client.take("k")).found()).isTrue();
     }
@@ -236,7 +242,7 @@ class RetriesTest {
     void a_plain_write_ends_only_with_its_latest_attempt_whose_window_follows_the_first() {
         script(call -> {}, twin -> {
             sent.get(0).succeed();
-            vertx.setTimer(20, later -> twin.succeed());
+            time.after(20, () -> twin.succeed());
         });
         assertThat(await(client.put("k", "v")).timestamp()).isEqualTo("2.00000");
         assertThat(Window.parse(sent.get(1).field("window")).from())
@@ -296,14 +302,16 @@ class RetriesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void overlapping_puts_to_one_key_all_succeed_past_a_hung_node_without_repeating_an_overtaken_one(boolean batching) {
-        client = KvClient.http(vertx, options.batching(batching));
+        client = time.client(options.batching(batching));
         script(call -> {}, Sent::succeedInWindow);
         List<Future<PutResult>> puts =
                 IntStream.range(0, 3).mapToObj(i -> client.put("k", "v" + i)).toList();
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+        for (int i = 0; i < 100 && !puts.stream().allMatch(Future::isComplete); i++) {
             await(client.put("k", "later"));
-            return puts.stream().allMatch(Future::isComplete);
-        });
+            time.pass(100);
+        }
+
+        assertThat(puts).allMatch(Future::isComplete);
 
         assertThat(puts).allMatch(put -> await(put).replicas().names().equals(List.of("a")));
         assertThat(sent).filteredOn(call -> call.node == 2).noneMatch(call -> call.body.contains("v0"));
@@ -314,7 +322,7 @@ class RetriesTest {
     void a_large_write_that_is_slow_to_arrive_is_sent_once_and_its_window_is_still_open(String kind) {
         Value file = Value.text(LARGE);
         boolean batch = kind.equals("batch");
-        script = call -> vertx.setTimer(800, arrived -> call.answerItems(item -> call.result()));
+        script = call -> time.after(800, () -> call.answerItems(item -> call.result()));
         Future<?> written = batch
                 ? client.batch(List.of(BatchRequest.put("k", file, PutOptions.DEFAULT)))
                 : client.put("k", file, kind.equals("put") ? PutOptions.DEFAULT : PutOptions.DEFAULT.ifMatch("a:1"));
@@ -332,7 +340,7 @@ class RetriesTest {
 
     @Test
     void a_small_write_behind_a_large_upload_keeps_time_for_a_repeat() {
-        client = KvClient.http(vertx, options.timeout(SHORTER_THAN_LARGE));
+        client = time.client(options.timeout(SHORTER_THAN_LARGE));
         withoutResponse(() -> client.put("large", LARGE), Sent::succeed);
 
         await(client.put("k", "v"));
@@ -343,7 +351,7 @@ class RetriesTest {
 
     @Test
     void a_write_with_no_time_for_a_repeat_holds_up_no_later_write() {
-        client = KvClient.http(vertx, options.timeout(SHORTER_THAN_LARGE));
+        client = time.client(options.timeout(SHORTER_THAN_LARGE));
         Future<PutResult> lost = withoutResponse(() -> client.put("k", LARGE), Sent::succeed);
         await(sent.get(0).request.connection().close());
         // These give the client the time to notice the loss.
@@ -356,26 +364,17 @@ class RetriesTest {
 
     @Test
     void a_response_that_keeps_arriving_is_not_asked_for_again() {
-        AtomicInteger parts = new AtomicInteger();
-        List<Integer> partsBeforeRequest = new CopyOnWriteArrayList<>();
         script = call -> {
-            partsBeforeRequest.add(parts.get());
-            if (sent.size() == 1) {
-                call.request.response().setChunked(true);
-                vertx.setPeriodic(50, timer -> {
-                    call.request.response().write(" ".repeat(8_000));
-                    if (parts.incrementAndGet() == 16) {
-                        vertx.cancelTimer(timer);
-                        call.succeed();
-                    }
-                });
+            call.request.response().setChunked(true);
+            for (int part = 1; part <= 16; part++) {
+                time.after(50L * part, () -> call.request.response().write(" ".repeat(8_000)));
             }
+            time.after(800, call::succeed);
         };
 
         await(client.list(ListOptions.DEFAULT));
 
-        // On a slow machine, a hedge can leave before the response has begun.
-        assertThat(partsBeforeRequest).allMatch(count -> count < 4);
+        assertThat(sent).hasSize(1);
     }
 
     @Test
@@ -388,7 +387,7 @@ class RetriesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void far_more_calls_than_the_budget_allows_leave_a_hung_node(boolean batching) {
-        client = KvClient.http(vertx, options.batching(batching));
+        client = time.client(options.batching(batching));
         script(call -> {}, Sent::succeed);
         assertThat(adds(100)).allMatch(add -> await(add).value() == 2);
     }
@@ -408,9 +407,7 @@ class RetriesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slow_or_overloaded_nodes_get_at_most_a_fifth_more(boolean shed) {
-        script = shed
-                ? call -> call.refuse(FailureCode.OVERLOADED)
-                : call -> vertx.setTimer(600, late -> call.succeed());
+        script = shed ? call -> call.refuse(FailureCode.OVERLOADED) : call -> time.after(600, () -> call.succeed());
         List<Future<AddResult>> adds = adds(150);
         await(Future.join(adds).otherwiseEmpty());
         assertThat(adds).allMatch(add -> add.failed() == shed);

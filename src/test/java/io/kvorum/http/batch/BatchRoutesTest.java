@@ -353,7 +353,7 @@ class BatchRoutesTest {
 
     @Test
     void a_client_that_does_not_go_on_is_told_why_and_its_connection_ends() {
-        try (ApiFixture impatient = ApiFixture.serving(
+        try (ApiFixture impatient = ApiFixture.paused(
                         "quorum.peerTimeoutMs=500",
                         "quorum.timeoutMs=500",
                         "quorum.maxTimeoutMs=500",
@@ -361,6 +361,8 @@ class BatchRoutesTest {
                 RawHttp client = impatient.connect()) {
             impatient.coordinator = BatchRoutesTest::coordinate;
             client.write(opened() + chunk("{\"key\":\"a\",\"value\":\"1\"}\n"));
+            await().until(() -> !impatient.asked.isEmpty());
+            impatient.clock.resume();
             RawHttp.Answer answer = client.read();
             assertThat(answer.whole()).isFalse();
             List<JsonObject> lines = answer.text().lines().map(JsonObject::new).toList();

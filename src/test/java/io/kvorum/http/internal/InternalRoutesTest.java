@@ -66,7 +66,7 @@ class InternalRoutesTest {
 
     @BeforeAll
     static void start() {
-        api = ApiFixture.serving(
+        api = ApiFixture.paused(
                 "limits.batchRecords=3", "limits.batchBytes=8192", "limits.keyBytes=100", "limits.valueBytes=1000");
     }
 
@@ -413,7 +413,7 @@ class InternalRoutesTest {
                 CLUSTER,
                 "kvorum",
                 "X-Kvorum-Deadline-Ms",
-                "900");
+                "19000");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("Content-Type")).isEqualTo(NDJSON);
         assertThat(ForwardCodec.decodeAnswer("k", answer.body())).isEqualTo(written);
@@ -421,7 +421,7 @@ class InternalRoutesTest {
         assertThat(request.forwarded()).isTrue();
         assertThat(request.value()).isEqualTo(Value.text("x"));
         assertThat(request.w()).isEqualTo(QuorumLevel.of(2));
-        assertThat(request.deadlineNanos() - System.nanoTime()).isBetween(0L, 900_000_000L);
+        assertThat(request.deadlineNanos() - api.clock.nanoTime()).isEqualTo(19_000_000_000L);
     }
 
     @Test

@@ -25,7 +25,7 @@ class KeyExpiryTest {
 
     @BeforeAll
     static void start() {
-        api = ApiFixture.serving();
+        api = ApiFixture.paused();
     }
 
     @AfterAll
@@ -86,9 +86,9 @@ class KeyExpiryTest {
         assertThat(api.lastAsked(WriteRequest.class).expiry()).isEqualTo(Expiry.after(600_000));
         assertThat(said(api.sendBody("PATCH", "/kv/k", "{\"expires\":\"" + MOMENT + "\"}")))
                 .isEqualTo(AT_MOMENT);
-        assertThat(said(api.send("PATCH", "/kv/k?ttl=none&timeoutMs=700"))).isEqualTo(Expiry.NEVER);
+        assertThat(said(api.send("PATCH", "/kv/k?ttl=none&timeoutMs=27000"))).isEqualTo(Expiry.NEVER);
         assertThat(api.lastAsked(WriteRequest.class).options().get(RequestFields.TIMEOUT))
-                .isEqualTo(700);
+                .isEqualTo(27_000);
         api.asked.clear();
 
         for (RawHttp.Answer refused : List.of(

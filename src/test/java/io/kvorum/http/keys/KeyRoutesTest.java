@@ -36,7 +36,7 @@ class KeyRoutesTest {
 
     @BeforeAll
     static void start() {
-        api = ApiFixture.serving("limits.valueBytes=1000", "quorum.n=3");
+        api = ApiFixture.paused("limits.valueBytes=1000", "quorum.n=3");
     }
 
     @AfterAll
@@ -345,7 +345,7 @@ class KeyRoutesTest {
 
     @Test
     void a_write_answers_with_what_it_made() {
-        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k?w=all&timeoutMs=700", "{\"value\":\"grün\"}");
+        RawHttp.Answer answer = api.sendBody("PUT", "/kv/k?w=all&timeoutMs=27000", "{\"value\":\"grün\"}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.header("X-Kvorum-Context")).isEqualTo(answer.json().getString("context"));
         assertThat(answer.json().fieldNames()).containsExactly("key", "clock", "timestamp", "context", "replicas");
@@ -356,7 +356,7 @@ class KeyRoutesTest {
         assertThat(request.w()).isEqualTo(QuorumLevel.ALL);
         assertThat(request.context()).isNull();
         assertThat(request.forwarded()).isFalse();
-        assertThat(request.deadlineNanos() - System.nanoTime()).isLessThan(700_000_000L);
+        assertThat(request.deadlineNanos() - api.clock.nanoTime()).isEqualTo(27_000_000_000L);
     }
 
     @Test

@@ -104,8 +104,13 @@ class ReservedConnectionsTest {
         full(SHORT);
         String half = "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{";
         for (String sent : List.of("", "GET /inter", half)) {
+            api.clock.pause();
             try (RawHttp slow = api.connect()) {
                 slow.write(sent);
+                // The timeout must not end the connection before the node has seen the request.
+                if (!sent.equals(half)) {
+                    api.clock.resume();
+                }
                 await().until(() -> api.meters.scrape().contains("kvorum_http_connections 1.0"));
                 assertThat(slow.isClosedByServer()).isEqualTo(!sent.equals(half));
             }

@@ -360,16 +360,20 @@ class WatchRoutesTest {
     @Test
     void a_wait_outlasts_the_idle_timeout_and_its_connection_does_not() {
         serve("http.idleTimeoutMs=400", "quorum.maxTimeoutMs=300", "quorum.timeoutMs=300", "quorum.peerTimeoutMs=300");
+        api.clock.pause();
         try (RawHttp wait = waiting(api.port(), "/kv/k?wait=60s");
                 RawHttp first = api.connect()) {
+            api.clock.resume();
             assertThat(first.isClosedByServer()).isTrue();
             try (RawHttp second = api.connect()) {
                 assertThat(second.isClosedByServer()).isTrue();
             }
+            api.clock.pause();
             stored = text("one");
             followers.tell(put("k", stored));
 
             assertThat(wait.read().status()).isEqualTo(200);
+            api.clock.resume();
             assertThat(wait.isClosedByServer()).isTrue();
         }
     }

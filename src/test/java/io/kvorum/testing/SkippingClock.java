@@ -1,0 +1,23 @@
+package io.kvorum.testing;
+
+import io.kvorum.port.Clock;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The system's clocks, which a test can move forward together. Thread-safe. */
+final class SkippingClock implements Clock {
+    private final AtomicLong skippedMillis = new AtomicLong();
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis() + skippedMillis.get();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime() + skippedMillis.get() * 1_000_000;
+    }
+
+    void skip(long millis) {
+        skippedMillis.addAndGet(millis);
+    }
+}
