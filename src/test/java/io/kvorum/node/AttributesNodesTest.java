@@ -14,6 +14,7 @@ import io.kvorum.testing.Versions;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -32,15 +33,21 @@ class AttributesNodesTest extends NodesTest {
     /** Gives a node a record as if another one had sent it; refused until the node has heard that all others know its form. */
     private void give(String node, Record record) {
         NodeBus bus = new NodeBus(new VertxBus(nodes.vertx(node)), node);
-        await(node + " takes " + record.key()).atMost(PATIENCE).until(() -> {
-            MergeResults results = Futures.await(bus.ask(new Merge(List.of(record)), PATIENCE.toMillis()));
-            return results.failures().get(0) == null;
-        });
+        await(node + " takes " + record.key())
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> {
+                    MergeResults results = Futures.await(bus.ask(new Merge(List.of(record)), PATIENCE.toMillis()));
+                    return results.failures().get(0) == null;
+                });
     }
 
     private void awaitHeld(String node, Record record) {
         String line = new String(record.line(), UTF_8);
-        await(node + " holds " + record.key()).atMost(PATIENCE).until(() -> line.equals(held(node, record.key())));
+        await(node + " holds " + record.key())
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> line.equals(held(node, record.key())));
     }
 
     @Test
@@ -59,7 +66,7 @@ class AttributesNodesTest extends NodesTest {
     @Test
     @Tag("long")
     void a_comparison_finds_replicas_that_differ_in_an_attribute_of_the_key_alone() {
-        nodes.with("limits.hintRecords=0").start(3);
+        nodes.withLongTimeouts().with("limits.hintRecords=0").start(3);
         Record record = attributed("k");
         ALL.forEach(node -> give(node, record));
         Versioned held = record.versioned();
@@ -70,6 +77,7 @@ class AttributesNodesTest extends NodesTest {
 
         nodes.start("node3");
 
+        nodes.fastForwardUntil(Duration.ofSeconds(10), () -> held("node1", "k").equals(held("node3", "k")));
         ALL.forEach(node -> awaitHeld(node, greater));
     }
 
@@ -84,7 +92,7 @@ class AttributesNodesTest extends NodesTest {
 
         nodes.start("node3");
 
-        await("node3 holds the same").atMost(PATIENCE).until(() -> held("node1", "k")
+        await("node3 holds the same").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> held("node1", "k")
                 .equals(held("node3", "k")));
     }
 

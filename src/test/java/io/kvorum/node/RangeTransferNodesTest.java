@@ -8,6 +8,7 @@ import io.kvorum.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ class RangeTransferNodesTest extends NodesTest {
 
     @Test
     void nothing_is_ever_not_found_while_a_node_joins_and_afterwards_each_holds_what_it_owns() {
+        nodes.withLongTimeouts();
         start(3);
         CompletableFuture<Map<Integer, Integer>> statuses = readAll("node1", "node2", "node3");
         nodes.join("node4", "node1");
@@ -54,8 +56,8 @@ class RangeTransferNodesTest extends NodesTest {
         assertThat(held("node4")).isNotEmpty().hasSize(owned("node4").size());
         for (String node : List.of("node1", "node2", "node3")) {
             List<String> others = notOwned(node);
-            await(node + " removes what others own").atMost(PATIENCE).until(() -> others.stream()
-                    .allMatch(key -> held(node, key) == null));
+            nodes.fastForwardUntil(
+                    Duration.ofSeconds(10), () -> others.stream().allMatch(key -> held(node, key) == null));
         }
         reading.set(false);
         assertNeverNotFound(statuses.join());

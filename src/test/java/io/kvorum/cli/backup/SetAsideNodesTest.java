@@ -92,7 +92,7 @@ class SetAsideNodesTest extends CliTest {
         }
         nodes.start("node2");
         kvorum("delete", "--all", "--yes");
-        patiently().until(() -> Stream.of("node1", "node2", "node3")
+        nodes.fastForwardUntil(Duration.ofSeconds(60), () -> Stream.of("node1", "node2", "node3")
                 .allMatch(node -> KEYS.stream().noneMatch(key -> holds(node, key))));
         nodes.stop("node2");
         Files.move(own, directory.resolve("replaced"));

@@ -250,8 +250,7 @@ class LockCommandTest extends CliTest {
     @Test
     @Tag("long")
     void a_signal_ends_the_command_and_then_releases_the_lock() throws Exception {
-        Process kvorum = new ProcessBuilder(
-                        Java.executable(),
+        Process kvorum = new ProcessBuilder(Java.shortLived(
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),
@@ -263,7 +262,7 @@ class LockCommandTest extends CliTest {
                         "sh",
                         "-c",
                         "trap 'echo ended > \"$0\"; exit' TERM; sleep 100 & echo begun > \"$0\"; wait",
-                        file())
+                        file()))
                 .start();
         try {
             assertThat(written()).isEqualTo("begun\n");
