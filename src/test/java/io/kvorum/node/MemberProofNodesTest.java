@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +76,10 @@ class MemberProofNodesTest {
     }
 
     private static void eventually(Callable<Boolean> holds) {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(holds);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .until(holds);
     }
 
     private boolean readsAll(String id) {
@@ -102,7 +107,9 @@ class MemberProofNodesTest {
         assertThat(IntStream.range(0, KEYS)
                         .mapToObj(key -> get("node1", "/kv/k" + key).json().getString("value")))
                 .containsOnly("later");
-        eventually(() -> get("node2", "/cluster/status").body().contains("removed from the cluster. Stop node2"));
+        nodes.fastForwardUntil(
+                Duration.ofSeconds(4),
+                () -> get("node2", "/cluster/status").body().contains("removed from the cluster. Stop node2"));
         assertThat(Http.put(nodes.url("node2", "/kv/k0"), "v", AUTH, root).status())
                 .isEqualTo(503);
         eventually(() -> get("node1", "/kv/k0?r=linearizable").status() == 200);
@@ -164,5 +171,46 @@ class MemberProofNodesTest {
         return get("node1", "/cluster/status").json().getJsonArray("nodes").stream()
                 .map(node -> ((JsonObject) node).getString("accounts"))
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void an_open_cluster_gets_a_secret_and_accounts_by_rolling_restarts_and_goes_back() {
+        List<String> required = List.of(accounts.setting(), "access.clusterSecretFile=" + secret("all", "a"));
+        List<String> optional = Stream.concat(required.stream(), Stream.of("access.required=false"))
+                .toList();
+        nodes.withLongTimeouts().with("quorum.n=2").start(2);
+
+        restartInTurn(id -> optional);
+        restartInTurn(id -> required);
+        assertThat(Http.get(nodes.url("node1", "/kv/node1")).status()).isEqualTo(401);
+
+        restartInTurn(id -> optional);
+        restartInTurn(id -> List.of());
+        assertThat(Http.get(nodes.url("node1", "/kv/node1")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void tls_is_turned_off_by_a_rolling_restart() {
+        authority = new TestAuthority(directory.resolve("authority"));
+        nodes.withLongTimeouts()
+                .with("quorum.n=2")
+                .withOwn(id -> authority.settings("optional", authority.node(id)))
+                .start(2);
+
+        restartInTurn(id -> List.of());
+    }
+
+    /** After each restart, both nodes must be able to write to each other, although their settings may differ. */
+    private void restartInTurn(Function<String, List<String>> settings) {
+        List<String> ids = List.of("node1", "node2");
+        for (String restarted : ids) {
+            nodes.stop(restarted);
+            nodes.withOwn(settings).startUnmet(restarted);
+            for (String id : ids) {
+                eventually(() -> Http.put(nodes.url(id, "/kv/" + id + "?w=all"), "v", AUTH, root)
+                                .status()
+                        == 200);
+            }
+        }
     }
 }

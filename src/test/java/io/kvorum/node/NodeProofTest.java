@@ -45,7 +45,7 @@ class NodeProofTest {
 
     @BeforeEach
     void prepare() {
-        nodes = new TestNodes(directory.resolve("data"));
+        nodes = new TestNodes(directory.resolve("data")).withLongTimeouts();
         authority = new TestAuthority(directory.resolve("authority"));
         accounts = new TestAccounts(directory.resolve("accounts.json"));
         accounts.put(new Account("ops", null, "ops", Rights.ALL, null, false, null));
@@ -206,7 +206,8 @@ class NodeProofTest {
 
         try (LoggedLines log = LoggedLines.of("io.kvorum.http.guard.NodeProof")) {
             account("node1", null, true);
-            eventually(
+            nodes.fastForwardUntil(
+                    Duration.ofSeconds(10),
                     () -> log.all().toString().contains("Member node1 may be a client posing as a node, because the"));
         }
 
@@ -216,7 +217,6 @@ class NodeProofTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("full")
     void nodes_with_a_secret_may_share_one_certificate(boolean hasClientAuth) {
         Issued shared = hasClientAuth ? authority.node("all") : authority.server("all", "*.kv.test");
         with(shared, secret()).startUnmet("node1");

@@ -9,6 +9,8 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Value;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +25,20 @@ class RejoinSchedulesTest {
         site = Site.running(founders, n, ConflictPolicy.LWW);
         site.start(joiners);
         site.application.fill();
+    }
+
+    /** Boots node4, and kills it while it asks the members about its old keys. */
+    private void crashDuringCheck() {
+        List<Runnable> held = new ArrayList<>();
+        site.cluster
+                .network()
+                .holdBy((from, call, send) ->
+                        from.equals("node4") && call.path().endsWith("/fetch") && held.add(send));
+        site.boot(4);
+        site.pass(3_000);
+        site.within(30, "the check", () -> !held.isEmpty());
+        site.kill(4);
+        site.cluster.network().holdBy((from, call, send) -> false);
     }
 
     private void assertOnlyDeletedKeysAreGone(int... returning) {
@@ -53,20 +69,39 @@ class RejoinSchedulesTest {
     }
 
     @Test
+    void removed_node_is_added_again_on_an_empty_disk_as_in_the_runbook() {
+        startWith(3, 3);
+        site.remove(2);
+        site.kill(2);
+        site.deleteAndPurge();
+
+        site.node(2).wipe();
+        site.join(1, 2, site.address(2));
+        site.start(2);
+
+        site.application.verify();
+    }
+
+    @Test
+    void node_of_a_cluster_with_single_copies_crashes_during_the_check() {
+        startWith(2, 1, 4);
+        site.remove(4);
+        site.kill(4);
+        site.deleteAndPurge();
+
+        crashDuringCheck();
+
+        assertOnlyDeletedKeysAreGone(4);
+    }
+
+    @Test
     void node_that_never_heard_of_its_removal_is_added_again_and_crashes_during_the_check() {
         startWith(3, 3, 4);
         site.kill(4);
         site.remove(4);
         site.deleteAndPurge();
         site.join(1, 4, site.address(4));
-        site.cluster
-                .network()
-                .holdBy((from, call, send) ->
-                        from.equals("node4") && call.path().endsWith("/fetch"));
-        site.boot(4);
-        site.pass(3_000);
-        site.kill(4);
-        site.cluster.network().holdBy((from, call, send) -> false);
+        crashDuringCheck();
 
         assertOnlyDeletedKeysAreGone(4);
     }
