@@ -20,4 +20,17 @@ class ReplicationMetersTest {
                             + " may return, start it once with --set tombstones.keepSeconds=0");
         }
     }
+
+    @Test
+    void purge_that_a_running_member_holds_back_is_logged_as_a_normal_pause() {
+        try (LoggedLines log = LoggedLines.of("io.kvorum.replication")) {
+            new ReplicationMeters(new SimpleMeterRegistry()).purgeEnded(7, Set.of("node2"), Set.of());
+
+            assertThat(log.all())
+                    .singleElement()
+                    .asString()
+                    .startsWith("INFO Removed 7 tombstones")
+                    .contains("Purging is paused on node2. That is normal");
+        }
+    }
 }

@@ -213,4 +213,19 @@ class DiscoveryTest {
         assertThat(start.isComplete()).isFalse();
         assertThat(time.runUntil(start::succeeded, 2_000)).isTrue();
     }
+
+    @Test
+    void a_newcomer_warns_that_it_guesses_the_conflict_policy_of_older_members() {
+        world.put(NODE1.address(), call -> member(NODE1.id(), INCARNATION, ONE.join(SELF)));
+        try (LoggedLines log = LoggedLines.of(Discovery.class.getName())) {
+            Future<BootstrapDecision.Start> start = discovery(
+                            new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(), NODE1.address()))
+                    .run();
+
+            assertThat(time.runUntil(start::succeeded, 10_000)).isTrue();
+            assertThat(log.all()).anySatisfy(line -> assertThat(line)
+                    .startsWith("WARN Using conflicts=lww")
+                    .contains("too old to state theirs", "set conflicts"));
+        }
+    }
 }

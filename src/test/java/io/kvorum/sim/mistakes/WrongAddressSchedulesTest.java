@@ -2,8 +2,12 @@ package io.kvorum.sim.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.Topology;
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Optional;
@@ -193,5 +197,16 @@ class WrongAddressSchedulesTest {
 
         site.start(3);
         site.application.verify();
+    }
+
+    @Test
+    void caller_that_cannot_be_probed_is_refused_for_now_with_its_address() {
+        PeerIdentity caller = new PeerIdentity("node4", other.address(4), null, null, null, null);
+
+        assertThat(site.ask(1, new CoordinatorMessages.CheckCluster(caller, true))
+                        .cause())
+                .hasMessageContainingAll("node1 cannot tell which cluster node4 belongs to", "at staging4:7000")
+                .isInstanceOfSatisfying(KvorumException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo(FailureCode.NOT_READY));
     }
 }
