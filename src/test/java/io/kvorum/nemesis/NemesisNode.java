@@ -125,9 +125,7 @@ final class NemesisNode {
         List<String> command = new ArrayList<>(inside);
         command.add("env");
         command.addAll(environment);
-        command.add(Java.executable());
-        // Short lives: what a compiler or collector does for long ones only costs.
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
+        command.addAll(Java.shortLived("-Xmx128m"));
         command.addAll(java);
         Path log = logs.resolve(id() + "-" + ++starts + ".log");
         try {

@@ -68,9 +68,7 @@ public final class KvorumProcess implements AutoCloseable {
         if (Program.ignoresHangUps()) {
             command.addAll(List.of("env", "--default-signal=HUP"));
         }
-        command.add(Java.executable());
-        // Short lives: what a compiler does for long ones only costs.
-        command.add("-XX:TieredStopAtLevel=1");
+        command.addAll(Java.shortLivedWithDefaultCollector());
         command.addAll(program);
         try {
             Path output = Files.createTempFile(directory, "run-", ".log");

@@ -2,20 +2,18 @@ package io.kvorum.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The jar's classes as a node has them in memory, for the starts of all the nodes that follow: these tests start hundreds,
- * and reading classes is most of a start. Made once for each jar, by a node that is started and stopped for it.
+ * An archive of a jar's classes, which halves the start of each of the hundreds of nodes that the tests run. Test processes share
+ * it, and it is kept until the jar or the JDK changes.
  */
 public final class ClassArchive {
     private static final long MINUTES = 3;
-
-    private static final Map<Path, Path> BY_JAR = new HashMap<>();
 
     private ClassArchive() {}
 
@@ -26,42 +24,49 @@ public final class ClassArchive {
 
     /** The flag of a JVM that runs the jar of any build. */
     public static synchronized String flag(Path jar) {
-        return "-XX:SharedArchiveFile=" + BY_JAR.computeIfAbsent(jar, ClassArchive::make);
-    }
-
-    private static Path make(Path jar) {
-        // Test processes run side by side, so each makes its own.
-        Path directory =
-                jar.resolveSibling("class-archive-" + ProcessHandle.current().pid() + "-" + jar.getFileName());
-        Path archive = directory.resolve("classes.jsa");
-        Path log = directory.resolve("node.log");
-        Directories.remove(directory);
+        Path archives = Path.of("target", "class-archives").toAbsolutePath();
+        Path directory = archives.resolve(jar.getFileName() + "-" + Runtime.version());
         try {
-            Files.createDirectories(directory);
-            Process node = new ProcessBuilder(
-                            Java.executable(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:ArchiveClassesAtExit=" + archive,
-                            "-jar",
-                            jar.toString(),
-                            "server",
-                            "--stop-when-ready",
-                            "--addr=127.0.0.1:0",
-                            "--data-dir=" + directory.resolve("data"))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            if (!node.waitFor(MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
-                node.destroyForcibly();
-                throw new AssertionError("No archive of classes was made, see " + log);
+            Files.createDirectories(archives);
+            // A JVM ignores an archive unless the jar still has the same path and time.
+            Path archive = directory.resolve(Integer.toHexString(jar.hashCode()) + "-"
+                    + Files.getLastModifiedTime(jar).toMillis() + ".jsa");
+            try (FileChannel lockFile = FileChannel.open(
+                    Path.of(directory + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                lockFile.lock();
+                if (!Files.exists(archive)) {
+                    Files.move(make(jar, directory), archive);
+                }
             }
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> Directories.remove(directory)));
-            return archive;
+            return "-XX:SharedArchiveFile=" + archive;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
         }
+    }
+
+    private static Path make(Path jar, Path directory) throws IOException, InterruptedException {
+        Path archive = directory.resolve("unfinished.jsa");
+        Path log = directory.resolve("node.log");
+        Directories.remove(directory);
+        Files.createDirectories(directory);
+        Process node = new ProcessBuilder(Java.shortLived(
+                        "-XX:ArchiveClassesAtExit=" + archive,
+                        "-jar",
+                        jar.toString(),
+                        "server",
+                        "--stop-when-ready",
+                        "--addr=127.0.0.1:0",
+                        "--data-dir=" + directory.resolve("data")))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (!node.waitFor(MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
+            node.destroyForcibly();
+            throw new AssertionError("No archive of classes was made, see " + log);
+        }
+        return archive;
     }
 }

@@ -1,13 +1,17 @@
 package io.kvorum.testing;
 
 import io.kvorum.config.BuildVersion;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** What runs Kvorum in a process of its own. */
 public final class Java {
+    /** Saves a sixth of a start. A JVM warns on standard output where it cannot have huge pages. */
+    private static final boolean HAS_HUGE_PAGES = hasHugePages();
+
     private Java() {}
 
     /** The JDK that runs this test. */
@@ -22,8 +26,28 @@ public final class Java {
 
     /** That {@code java} for a process that lives for seconds: what compiler and collector do for long lives only costs. */
     public static List<String> shortLived(String... arguments) {
-        Stream<String> java = Stream.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-        return Stream.concat(java, Stream.of(arguments)).toList();
+        List<String> command = shortLivedWithDefaultCollector();
+        command.add("-XX:+UseSerialGC");
+        command.addAll(List.of(arguments));
+        return List.copyOf(command);
+    }
+
+    /** The same for tests of memory, which depend on the collector. The caller adds its arguments to the list. */
+    public static List<String> shortLivedWithDefaultCollector() {
+        List<String> command = new ArrayList<>(List.of(executable(), "-XX:TieredStopAtLevel=1"));
+        if (HAS_HUGE_PAGES) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
+        return command;
+    }
+
+    private static boolean hasHugePages() {
+        try {
+            return Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+                    .contains("[madvise]");
+        } catch (IOException notLinux) {
+            return false;
+        }
     }
 
     /** For a JVM whose output is compared: it would announce the options that it finds in the user's environment. */
