@@ -28,7 +28,7 @@ jobs:
           - name: processes
             steps: processes released upgrades
           - name: interfaces
-            steps: deploy chart openapi console cluster languages
+            steps: deploy chart openapi console cluster languages scenario
     steps:
       - uses: actions/checkout@v5
         with:

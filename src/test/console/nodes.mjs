@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 export const TARGET = fileURLToPath(new URL('../../../target/', import.meta.url));
 export const PATIENCE_MS = 60_000;
-const JAVA = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx512m', '-jar', `${TARGET}kvorum.jar`];
+const JAVA = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx512m', `-XX:SharedArchiveFile=${TARGET}kvorum.jsa`, '-jar', `${TARGET}kvorum.jar`];
 // Below the ephemeral ports, which the system may give to any other socket while a node is starting or dead.
 const PORTS = [20_000, 32_768];
 const drawnPorts = new Set();

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * skipped; with {@code REQUIRE_HELM=1} in the environment it fails instead.
  */
 @Tag("long")
+@Tag("deploy")
 @NeedsLoopbackAliases
 @NeedsPosix
 class ChartIT {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Recovers three real nodes with the commands of operate/runbook.md, read from that page. */
 @Tag("long")
+@Tag("deploy")
 @NeedsPosix
 class RunbookIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
