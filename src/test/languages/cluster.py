@@ -9,14 +9,13 @@ import os
 import re
 import signal
 import socket
-import subprocess
-import time
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import httpx
 
-JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx200m"]
+JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx200m",
+        "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages"]
 JAR = os.environ.get("CLUSTER_JAR", "target/kvorum.jar")
 # A node starts sooner with the class archive that deploy/local-cluster leaves, and also starts without it.
 SERVER = [*JAVA, f"-XX:SharedArchiveFile={JAR.removesuffix('.jar')}.jsa", "-jar", JAR, "server"]
@@ -34,14 +33,6 @@ def free_ports(count: int) -> list[int]:
             if len(ports) == count:
                 return ports
     raise OSError("too few ports are free")
-
-
-def start_seconds(data: Path) -> float:
-    """How long this machine takes to start and stop one node, without a class archive."""
-    begun = time.monotonic()
-    subprocess.run([*JAVA, "-jar", JAR, "server", "--stop-when-ready", "--addr", "127.0.0.1:0", "--data-dir", data],
-                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=True, timeout=60)
-    return time.monotonic() - begun
 
 
 class Cluster:

@@ -10,8 +10,8 @@ It pauses longest between locks, because waiters of different processes are serv
 It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout, on a short lease.
 After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
 
-Seven processes share the machine, and a new JVM's first requests take processor time. So on a machine that starts a node more slowly than
-USUAL_START_SECONDS, the pauses, the timeout, the lease and the longest call all grow by the same factor, which is printed.
+Seven processes share the machine, and a new JVM's first requests take processor time. So on a machine that runs a fixed loop slower than
+USUAL_LOOP_SECONDS, the pauses, the timeout, the lease and the longest call all grow by the same factor, which is printed.
 """
 
 import asyncio
@@ -20,12 +20,14 @@ import shutil
 import sys
 import tempfile
 import time
+import timeit
 import zipfile
+import zlib
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 
-from cluster import JAR, JAVA, Cluster, start_seconds
+from cluster import JAR, JAVA, Cluster
 
 from kvorum import AsyncKvorum
 
@@ -34,7 +36,7 @@ LOGS = Path("target/scenario")
 KINDS = ["add", "lock", "release", "put", "get", "mirror"]
 LONGEST_CALL_MILLIS = 2000
 PATIENCE_SECONDS = 60
-USUAL_START_SECONDS = 2.4
+USUAL_LOOP_SECONDS = 0.11
 MAX_SLOWNESS = 2.5
 # One attempt to renew has a quarter of the lease, which must cover the longest call.
 LEASE_SECONDS = 8
@@ -152,10 +154,16 @@ async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
     print(f"{len(sums)} adds counted exactly, {len(tokens)} turns under the lock, and three equal mirrors")
 
 
+def loop_seconds() -> float:
+    """The least processor time of five fixed loops. They run in zlib, so neither Kvorum nor the build of Python changes it."""
+    text = str(list(range(300_000))).encode()
+    return min(timeit.repeat(lambda: zlib.compress(text), timer=time.process_time, repeat=5, number=1))
+
+
 async def main(work: Path) -> None:
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
-    slowness = min(MAX_SLOWNESS, max(1.0, round(start_seconds(work / "alone") / USUAL_START_SECONDS, 1)))
+    slowness = min(MAX_SLOWNESS, max(1.0, round(loop_seconds() / USUAL_LOOP_SECONDS, 1)))
     print(f"times are multiplied by {slowness} for this machine", flush=True)
     cluster, workers = Cluster(work / "data", LOGS), []
     try:
