@@ -10,6 +10,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.request.Attempt;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
 import io.kvorum.request.ReadRequest;
@@ -340,14 +341,24 @@ public final class SimClient {
                         && failure.getMessage().startsWith("Node " + node.id() + " stopped responding"));
     }
 
-    /** Concurrent writes to a key may leave a few outcomes unknown. Only a write without an id can lose track of its own round. */
-    private boolean excuseContention(BusMessage<?> question, KvorumException failure) {
+    /**
+     * Competing writes to a key may leave a few outcomes unknown. A write without an id can lose track of its own round, and a repeat can
+     * find its receipt gone. Both fail at once and blame no node, unlike a timeout or a missed quorum.
+     */
+    private boolean excuseContention(BusMessage<?> question, KvorumException failure, long began) {
         if (failure.code() != FailureCode.OUTCOME_UNKNOWN || !(question instanceof CoordinatorMessages.Write write)) {
             return false;
         }
-        boolean wasPreempted = !write.request().options().says(RequestFields.ID)
-                && failure.getMessage().contains("overlapped with another write");
-        if (!wasPreempted && !failure.getMessage().contains("the key was modified concurrently")) {
+        WriteRequest request = write.request();
+        boolean lostReceipt = !Attempt.isRepeatable(failure);
+        boolean lostRound = !request.options().says(RequestFields.ID)
+                && failure.facts().isEmpty()
+                && request.deadlineNanos() - cluster.time().nowNanos() > SOON_MILLIS * 1_000_000
+                && cluster.nodes().stream()
+                        .noneMatch(node -> failure.getMessage().contains(node.id()));
+        // The rival of a repeat may have overlapped with an earlier attempt.
+        long since = lostReceipt ? began - SimSettings.TIMEOUT_MILLIS * 1_000_000 : began;
+        if (!(lostReceipt || lostRound) || !cluster.overlaps().haveRoundsCompeted(request.key(), since)) {
             return false;
         }
         cluster.coverage().count(CONTENDED);
@@ -358,7 +369,7 @@ public final class SimClient {
         if (cluster.isCalm()
                 && failure instanceof KvorumException known
                 && !ANSWERS.contains(known.code())
-                && !excuseContention(question, known)
+                && !excuseContention(question, known, began)
                 && !isQueuedAtFormerReplica(node, question, known)
                 && !blamesStalledNode(known, began)) {
             cluster.broken(new Violation(

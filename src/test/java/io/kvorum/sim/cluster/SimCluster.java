@@ -59,6 +59,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private final SimTime time;
     private final Coverage coverage = new Coverage();
     private final SimNetwork network;
+    private final WriteOverlaps overlaps;
     private final History history;
     private final Bounds bounds = new Bounds(this);
     private final LostVotes lostVotes = new LostVotes(this);
@@ -132,6 +133,7 @@ public final class SimCluster implements SimWire.WireSpy {
             long seed,
             Consumer<String> log) {
         this.time = time;
+        this.overlaps = new WriteOverlaps(time);
         this.settings = settings;
         this.moves = moves ? new MoveHistory(this) : null;
         this.log = log;
@@ -270,6 +272,10 @@ public final class SimCluster implements SimWire.WireSpy {
 
     public boolean isCalm() {
         return isCalm;
+    }
+
+    public WriteOverlaps overlaps() {
+        return overlaps;
     }
 
     /** Whether clients know of the node. Where nodes come and go by moves, they call only those that have found their cluster. */

@@ -1,6 +1,7 @@
 package io.kvorum.sim.cluster;
 
 import io.kvorum.bus.BusMessage;
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages.Fetch;
 import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
@@ -334,7 +335,11 @@ public final class SimNode {
     /** Hands a client's request to the process. */
     public <A> void receive(BusMessage<A> message, long timeoutMillis, Consumer<Future<A>> answered, Runnable reset) {
         SimProcess incarnation = process;
-        loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), answered, reset));
+        Runnable ended = cluster.isCalm() && message instanceof CoordinatorMessages.Write write
+                ? cluster.overlaps().begin(write.request())
+                : () -> {};
+        Consumer<Future<A>> noted = answered.andThen(answer -> ended.run());
+        loop.run(() -> incarnation.receive(incarnation.request(message, timeoutMillis), noted, reset));
     }
 
     /** What the node itself has of a key, null when it never heard of it. */

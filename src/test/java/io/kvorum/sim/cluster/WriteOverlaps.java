@@ -1,0 +1,42 @@
+package io.kvorum.sim.cluster;
+
+import io.kvorum.request.WriteRequest;
+import io.kvorum.sim.runtime.SimTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** When the nodes worked on each write, so that the simulation can tell for itself whether writes competed for a key. */
+public final class WriteOverlaps {
+    private final SimTime time;
+    private final Map<String, List<Span>> byKey = new HashMap<>();
+
+    private static final class Span {
+        private final boolean needsPaxos;
+        private long endNanos;
+
+        Span(WriteRequest request) {
+            needsPaxos = request.needsPaxos();
+            endNanos = request.deadlineNanos();
+        }
+    }
+
+    WriteOverlaps(SimTime time) {
+        this.time = time;
+    }
+
+    /** Returns what to run when the node has answered. */
+    Runnable begin(WriteRequest request) {
+        Span span = new Span(request);
+        byKey.computeIfAbsent(request.key(), key -> new ArrayList<>()).add(span);
+        return () -> span.endNanos = time.nowNanos();
+    }
+
+    /** Whether Paxos writes this key, and at least two of its writes were under way since the given time. */
+    public boolean haveRoundsCompeted(String key, long sinceNanos) {
+        List<Span> spans = byKey.getOrDefault(key, List.of());
+        return spans.stream().anyMatch(span -> span.needsPaxos)
+                && spans.stream().filter(span -> span.endNanos >= sinceNanos).count() > 1;
+    }
+}
