@@ -105,6 +105,23 @@ final class MemberMutants {
                             "ports.merge().apply(page.records())",
                             "Future.succeededFuture()")
                     .caughtBySeed(48, Promise.READS_SEE_ACKNOWLEDGED_WRITES),
+            Mutant.of(
+                            "exchange-turn-not-awaited",
+                            "An answer fails because other exchanges of member lists came first.")
+                    .in("peer/Peers.java", "isOwnTurn || turns == 1", "true")
+                    .caughtByTest("peer.PeersTest", "three changes must follow each other closely"),
+            Mutant.of("serves-before-joining", "A new node starts alone instead of asking to join.")
+                    .in(
+                            "cluster/BootstrapDecision.java",
+                            "new Ask(member.address())",
+                            "new Start(founders(), founders())")
+                    .caughtByTest("cluster.BootstrapDecisionTest", "a write must come before the join"),
+            Mutant.of("departed-seed-is-a-dead-end", "A new node whose seed has left asks no member.")
+                    .in(
+                            "cluster/BootstrapDecision.java",
+                            "seen.stream().noneMatch(BootstrapDecision::isMember)",
+                            "false")
+                    .caughtByTest("cluster.BootstrapDecisionTest", "its only seed must have left"),
             Mutant.of("transfer-content-with-one-source", "One source is enough to hold a range.")
                     .in(TRANSFER, "Math.max(1, sources.size() - mayMiss)", "1")
                     .caughtByTest(

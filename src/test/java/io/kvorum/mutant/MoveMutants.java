@@ -51,6 +51,30 @@ final class MoveMutants {
                     .caughtByTest(
                             FAULTS + "minority_of_the_voters_does_not_switch_while_the_majority_cancels",
                             "a cancel must compete with the switch"),
+            Mutant.of("leaver-distrusted-at-once", "A leaver's last writes are refused for their old siblings.")
+                    .in("http/internal/InternalRoutes.java", "readGate.trustsLeavers()", "false")
+                    .caughtByTest(
+                            RECORDS + "write_of_a_leaver_arrives_after_the_switch_with_an_old_sibling",
+                            "the write must be in transit at the switch"),
+            Mutant.of("joiner-repairs-nothing-old", "A joining node's read repair of an old value is refused.")
+                    .in("http/internal/InternalRoutes.java", "members.isNode(sender)", "members.isReplica(sender)")
+                    .caughtByTest(
+                            RECORDS + "read_at_a_joining_node_repairs_an_old_value",
+                            "a replica must lack an old value"),
+            Mutant.of("overtaken-list-fails", "A list fails when a round overtakes its blocking repair.")
+                    .in(READ_PATH, "read.isOvertakenByRound()", "heedsPromises && read.isOvertakenByRound()")
+                    .caughtByTest(
+                            REQUESTS + "list_survives_a_first_round_that_overtakes_its_blocking_repair",
+                            "it must be the key's first round"),
+            Mutant.of("lost-newcomer-hurries-leave", "A newcomer that turns unreachable makes a leave immediate.")
+                    .in(
+                            "replication/moves/OperatorRequests.java",
+                            "reported.size() < newcomers.size()",
+                            "reported.size() < newcomers.stream().filter(ports::reachable).count()")
+                    .caughtByTest(
+                            ABSENT
+                                    + "dead_member_leaves_by_a_move_although_a_newcomer_turns_unreachable_during_the_plan",
+                            "it must fail during the plan"),
             Mutant.of("cancel-without-election", "The node that an operator asks calls the move off by itself.")
                     .in(
                             "replication/moves/OperatorRequests.java",

@@ -56,6 +56,7 @@ class MutantDocumentsTest {
                                 && !BackupMutants.ALL.contains(mutant)
                                 && !ClientMutants.ALL.contains(mutant)
                                 && !DiskMutants.ALL.contains(mutant)
+                                && !StorageMutants.ALL.contains(mutant)
                                 && !RepairMutants.ALL.contains(mutant)
                                 && !TaskMutants.ALL.contains(mutant)
                                 && !MistakeMutants.ALL.contains(mutant)
@@ -68,6 +69,7 @@ class MutantDocumentsTest {
         requireTable(FOLDER.resolve("backups.md"), BackupMutants.ALL);
         requireTable(FOLDER.resolve("client.md"), ClientMutants.ALL);
         requireTable(FOLDER.resolve("disk.md"), DiskMutants.ALL);
+        requireTable(FOLDER.resolve("storage.md"), StorageMutants.ALL);
         requireTable(FOLDER.resolve("tasks.md"), TaskMutants.ALL);
         requireTable(FOLDER.resolve("mistakes.md"), MistakeMutants.ALL);
         requireTable(FOLDER.resolve("restores.md"), RestoreMutants.ALL);

@@ -142,6 +142,12 @@ final class PaxosMutants {
                             "A read takes the last round's result although it saw a later write.")
                     .in(QUEUES, " && !seen.get().isLaterThan(chosen.versioned())", "")
                     .caughtByTest(SHARED, "another node must write the key while it is busy at its home"),
+            Mutant.of("dot-awaited-past-deadline", "A conditional write waits for its dot beyond its deadline.")
+                    .in(
+                            "node/coordinator/OwnStorage.java",
+                            "MintDot(key), remaining(deadlineNanos)",
+                            "MintDot(key), TIMEOUT_MILLIS")
+                    .caughtByTest("node.coordinator.OwnStorageTest", "a read of the table must stall"),
             Mutant.of(
                             "plain-write-replaced-by-weaker-one",
                             "A plain write shares the round of one that reaches fewer replicas.")

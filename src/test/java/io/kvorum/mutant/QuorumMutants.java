@@ -191,6 +191,12 @@ final class QuorumMutants {
                     .caughtByTest(
                             "replication.MovedReplicasTest",
                             "no change of members fell into the milliseconds of a write in 2,500 seeds"),
+            Mutant.of("no-hint-for-own-full-disk", "A coordinator never gets the write that its own disk refused.")
+                    .in(
+                            "replication/WriteCoordination.java",
+                            "missedBy.add(node);",
+                            "if (!node.equals(settings.self())) missedBy.add(node);")
+                    .caughtByTest("replication.WriteCoordinationTest", "nobody must read the key"),
             Mutant.of("moved-read-not-repeated", "A read is answered by replicas that are none any more.")
                     .in(READ_PATH, "layout.get().hasMoved(request.key(), asOf)", "asOf == null")
                     .caughtByTest(

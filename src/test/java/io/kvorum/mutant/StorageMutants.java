@@ -188,6 +188,22 @@ final class StorageMutants {
                     .in(RECOVERY, "now = clean ? identity", "now = identity != null ? identity")
                     .in(RECOVERY, "clean ? marker.counter() : 0,", "clean ? marker.counter() : maxOwnCounter,")
                     .caughtBySeed(146, Promise.ONE_DOT_ONE_VALUE),
+            Mutant.of("full-disk-not-sampled-again", "A full disk counts as full until the next write is refused.")
+                    .in("storage/space/SpaceGuard.java", "if (isFull) {", "if (false) {")
+                    .caughtByTest("storage.engine.DiskTroubleTest", "no write must come before there is room"),
+            Mutant.of(
+                            "old-sample-of-space-counts",
+                            "A batch reports the free space of the time when the disk was full.")
+                    .in("storage/wal/Wal.java", "room.accept(usable);", "stale = usable;")
+                    .in(
+                            "storage/wal/Wal.java",
+                            "private final LongConsumer room;",
+                            "private final LongConsumer room; long stale = -1;")
+                    .in(
+                            "storage/wal/Wal.java",
+                            "owner.committed(batch, landed);",
+                            "owner.committed(batch, landed); if (stale >= 0) room.accept(stale); stale = -1;")
+                    .caughtByTest("storage.wal.OverwriteTest", "the disk must fill between two batches"),
             Mutant.of("actor-kept-after-a-full-disk", "After a batch was dropped its dots are counted on from.")
                     .in(ENGINE, "            minter.renew();\n            space.full();", "            space.full();")
                     .caughtByTest(

@@ -33,6 +33,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PeersTest {
@@ -56,6 +57,9 @@ class PeersTest {
     private String answering = SOURCE.id();
     /** The pings that the test answers itself; null if all are answered at once. */
     private List<Promise<Wire.Reply>> heldPings;
+
+    /** The same for exchanges of member lists. */
+    private List<Promise<Wire.Reply>> heldExchanges;
 
     private record Answer(String node, Topology topology, Buffer body, int status) implements Wire.Reply {
         Answer(String node, Topology topology, Buffer body) {
@@ -81,6 +85,9 @@ class PeersTest {
         }
         if (call.path().equals("/internal/topology")) {
             exchangedAt.add(call.address() + " for " + call.headers().get(InternalHeaders.RECEIVER));
+            if (heldExchanges != null) {
+                return Future.future(heldExchanges::add);
+            }
         }
         Buffer body = Buffer.buffer();
         if (call.path().equals("/internal/transfer")
@@ -223,5 +230,24 @@ class PeersTest {
         peers().catchUp(theirs.epoch(), theirs.digest(), SOURCE.address());
 
         assertThat(membership.topology().layout()).isEqualTo(theirs.layout());
+    }
+
+    @Test
+    void an_answer_waits_for_its_own_exchange_of_member_lists_when_others_come_first() {
+        Peers peers = peers();
+        heldExchanges = new ArrayList<>();
+        List<Answer> answers = Stream.of(
+                        newer, newer.leave("node3"), newer.leave("node3").join(new Member("node4", "localhost:4")))
+                .map(list -> new Answer(SOURCE.id(), list, Buffer.buffer(list.toJson())))
+                .toList();
+
+        List<Future<Void>> learnt = answers.stream()
+                .map(answer -> peers.learnt(SOURCE.address(), answer))
+                .toList();
+        for (int i = 0; i < heldExchanges.size(); i++) {
+            heldExchanges.get(i).complete(answers.get(i));
+        }
+
+        assertThat(learnt).allMatch(Future::succeeded);
     }
 }

@@ -53,13 +53,6 @@ class ConditionalSimulationTest {
 
     @Test
     @Tag("long")
-    void seed_in_which_a_write_once_waited_for_a_silent_replica_beyond_its_deadline() {
-        long seed = 774_756_958_967L;
-        Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("client heard outcome_unknown");
-    }
-
-    @Test
-    @Tag("long")
     void a_retried_plain_write_may_apply_again_once_its_reserved_key_is_purged() {
         long seed = 132;
         Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("reserved keys purged");

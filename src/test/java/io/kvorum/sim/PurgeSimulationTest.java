@@ -1,8 +1,5 @@
 package io.kvorum.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.kvorum.sim.cluster.LaterWrites;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.faults.Rollback;
 import io.kvorum.testing.Coverage;
@@ -69,14 +66,5 @@ class PurgeSimulationTest {
         Simulation.runPurging(seed, Tuning.draw(seed), null)
                 .coverage()
                 .requireAll("node let go", "rollback of SEVERAL");
-    }
-
-    /** Full replicas refuse a record of {@link LaterWrites} for longer than tombstones are kept. */
-    @Test
-    @Tag("long")
-    void write_of_a_later_build_is_not_retried_after_a_purge() {
-        long seed = 349442616362L;
-        assertThat(Simulation.runPurging(seed, Tuning.draw(seed), null).counts().acknowledged())
-                .isPositive();
     }
 }

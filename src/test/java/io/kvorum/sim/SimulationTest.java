@@ -118,30 +118,6 @@ class SimulationTest {
         needed.forEach(fault -> System.out.println("  " + fault));
     }
 
-    /**
-     * A forward that arrived twice was minted twice (14); a node acknowledged before it had joined (18); dots were used
-     * again after the files of a clean shutdown came back (56, 281); a full disk stayed full until a write came (70, 88);
-     * a node that had left answered alone (224); the loss of a disk went unnoticed (15, 84, 246); a node on an empty disk
-     * received its ranges by an old member list (8021905); a source that had lost its data counted as one that gave all
-     * (8003051), and so did one that had not received yet what a node had that left before (9004867); a disk that had room again
-     * took one write and refused the next (173880751, 345767081, 618810726); a node never got what it had minted and its own full
-     * disk had taken back (345775567, 618822347); a new node that was told to join through one that had left waited for ever
-     * (920). Of these the check was
-     * too strict with what cannot be helped: two nodes each let another one go, and too few stayed (7004426, 7009296); a node
-     * took a write alone, was let go before it or after, and lost what it kept for others (7002497, 10017692); a salvage had
-     * told of a damage and mended it (345768064).
-     */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                14, 15, 18, 56, 70, 84, 88, 224, 246, 281, 598, 920, 2107, 8003051, 8021905, 9004867, 7002497, 7004426,
-                7009296, 10017692, 173880751, 345767081, 618810726, 345775567, 618822347, 345768064
-            })
-    @Tag("long")
-    void seeds_that_once_broke_a_promise_keep_it(long seed) {
-        assertThat(Simulation.run(seed).counts().acknowledged()).isPositive();
-    }
-
     /** What it had for them arrived after the reading, and not at all of them, for it keeps only so much (290 and others). */
     @ParameterizedTest
     @ValueSource(longs = {113, 114, 290, 576, 629, 695})

@@ -20,6 +20,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.storage.metadata.PurgeHorizon;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -114,6 +115,33 @@ class AbsentMemberSchedulesTest {
         assertThat(script.topology(1).isMember("node5")).as("until the switch").isTrue();
         script.drop("");
         traffic.assertNothingFailedAmong(1, 2, 3, 4, 6);
+    }
+
+    /** The newcomer counts as reachable when the leave is planned, and as down before it has reported. */
+    @Test
+    void dead_member_leaves_by_a_move_although_a_newcomer_turns_unreachable_during_the_plan() {
+        MoveScript script = MoveScript.of(5);
+        script.kill(5);
+        script.pass(NOTICED_MILLIS);
+        script.start(6);
+        script.until(
+                "the contact",
+                () -> !script.topology(1).attributesOf("node6").isEmpty()
+                        && script.node(1).process().coordinator().peers().reachable("node6"));
+        script.hold("1>6 status");
+        Future<String> left = script.ask(1, new CoordinatorMessages.Leave("node5", false), OVERDUE_MILLIS)
+                .map("ok");
+        script.until("the question", script::holdsCalls);
+
+        script.kill(6);
+        script.until(
+                "the loss",
+                () -> !script.node(1).process().coordinator().peers().reachable("node6"));
+        script.release();
+
+        assertThat(script.outcome(left)).isEqualTo("ok");
+
+        assertThat(script.topology(1).isMember("node5")).as("until the switch").isTrue();
     }
 
     @Test

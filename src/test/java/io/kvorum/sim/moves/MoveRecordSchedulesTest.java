@@ -11,8 +11,10 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.version.Expiry;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,9 @@ class MoveRecordSchedulesTest {
     private static final String ONE_COPY = "{\"quorum\":{\"n\":1}}";
     /** By then cleanup and forgetting have walked over all records. */
     private static final long WALK_MILLIS = 11_000;
+
+    /** Values of this age are not taken from a node that has left. */
+    private static final long OLD_MILLIS = (SimSettings.SHORT_KEEP_SECONDS / 2 + 1) * 1_000L;
 
     private static final long PURGE_MILLIS = (SimSettings.SHORT_KEEP_SECONDS + 20) * 1_000L;
 
@@ -252,5 +257,45 @@ class MoveRecordSchedulesTest {
         script.wish(1, 2, 3);
         script.awaitMembers(1, 2, 3);
         assertThat(script.client().get(3, key, FROM_ALL)).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void write_of_a_leaver_arrives_after_the_switch_with_an_old_sibling() {
+        MoveScript script = new MoveScript(4)
+                .configure(MoveScript.PURGING)
+                .configure("{\"conflicts\":\"siblings\"}")
+                .found();
+        String key = script.keyWhose(1, replicas -> replicas.contains("node4"));
+        script.client().put(4, key, "old");
+        script.pass(OLD_MILLIS);
+        script.wish(1, 2, 3);
+        script.reach(Stage.SWITCH_PROPOSED);
+
+        script.hold("4>. replicate");
+        Future<String> write =
+                script.client().write(4, key, "new", RequestOptions.NONE).map(MoveClient.WRITTEN);
+        script.until("the switch", () -> IntStream.of(1, 2, 3)
+                .noneMatch(at -> script.topology(at).isMember("node4")));
+        assertThat(script.holdsCalls()).isTrue();
+        script.release();
+
+        assertThat(script.outcome(write)).isEqualTo(MoveClient.WRITTEN);
+        assertThat(script.client().get(1, key)).isEqualTo("new+old");
+    }
+
+    @Test
+    void read_at_a_joining_node_repairs_an_old_value() {
+        MoveScript script = new MoveScript(3).configure(MoveScript.PURGING).found();
+        script.drop(".>4 voters|4>. voters|.* \\S*digests");
+        script.plant(KEY, "v", 1, 2);
+        script.pass(OLD_MILLIS);
+        script.start(4);
+        assertThat(script.topology(3).isJoining("node4")).isTrue();
+        assertThat(script.holders(KEY, "v", 3)).isEmpty();
+
+        assertThat(script.client().get(4, KEY)).isEqualTo("v");
+        script.pass(200);
+
+        assertThat(script.holders(KEY, "v", 3)).containsExactly(3);
     }
 }

@@ -275,4 +275,39 @@ class MoveRequestSchedulesTest {
         script.awaitMembers(3, 4, 5);
         assertThat(script.holders(KEY, "v", 3, 4)).containsExactly(3, 4);
     }
+
+    @Test
+    void list_survives_a_first_round_that_overtakes_its_blocking_repair() {
+        MoveScript script =
+                new MoveScript(3).configure("{\"repair\":\"blocking\"}").found();
+        script.plant("lock", "plain", 1);
+        script.hold("1>. replicate");
+        Future<String> listed = script.client().list(1, "");
+        script.until("the repair", script::holdsCalls);
+        script.pass(10);
+
+        script.hold("1>. replicate|.* accept");
+        script.client().write(2, "lock", "mine", MoveClient.IF_ABSENT);
+        script.pass(20);
+        assertThat(listed.isComplete()).isFalse();
+        script.release();
+
+        assertThat(script.outcome(listed)).isEqualTo("lock");
+    }
+
+    @Test
+    void node_that_has_left_does_not_answer_from_its_own_records() {
+        MoveScript script = MoveScript.of(4);
+        String key = script.keyWhose(1, replicas -> replicas.contains("node4"));
+        script.client().put(1, key, "old", MoveClient.TO_ALL);
+        script.wish(1, 2, 3);
+        script.awaitMembers(1, 2, 3);
+        script.until("the news", () -> !script.topology(4).isMember("node4"));
+        script.drop(MoveScript.cutAround("4"));
+        script.kill(4);
+        script.start(4);
+
+        assertThat(script.holders(key, "old", 4)).containsExactly(4);
+        assertThat(script.client().get(4, key, MoveClient.FROM_ONE)).startsWith("read_quorum_unavailable");
+    }
 }
