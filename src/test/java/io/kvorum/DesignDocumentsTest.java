@@ -25,8 +25,19 @@ class DesignDocumentsTest {
     /** A class in backticks, with or without its folder and a member: {@code node/Node}, {@code Clock.isConfirmed}. */
     private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+/)*[A-Z][a-z]\\w*)(?:\\.\\w+)?`");
 
+    private static final Pattern JAVADOC_CODE = Pattern.compile("\\{@code ([^}]*)}");
+    private static final Pattern ROUTE = Pattern.compile("<li>(\\{@code \\w+ /internal/[^.]*)");
     private static final Pattern PACKAGE = Pattern.compile("`([a-z/]+)`");
-    private static final Set<String> VERTX_CLASSES = Set.of("Future", "Promise");
+    private static final Set<String> LIBRARY_CLASSES = Set.of(
+            "Future",
+            "Promise",
+            "Buffer",
+            "JsonObject",
+            "ReadStream",
+            "ReplyException",
+            "BigDecimal",
+            "Number",
+            "IllegalArgumentException");
 
     private static List<Path> walk(Path root) throws IOException {
         try (Stream<Path> paths = Files.walk(root)) {
@@ -45,13 +56,29 @@ class DesignDocumentsTest {
     @ParameterizedTest
     @MethodSource("pages")
     void every_class_that_a_page_names_exists(Path page) throws IOException {
+        assertClassesExist(page, Files.readString(page));
+    }
+
+    @Test
+    void every_class_that_a_package_description_names_exists() throws IOException {
+        StringBuilder descriptions = new StringBuilder();
+        for (Path file : walk(MAIN)) {
+            if (file.endsWith("package-info.java")) {
+                descriptions.append(Files.readString(file));
+            }
+        }
+
+        assertClassesExist(MAIN, JAVADOC_CODE.matcher(descriptions).replaceAll("`$1`"));
+    }
+
+    private static void assertClassesExist(Path page, String text) throws IOException {
         List<Path> sources = Stream.of(walk(MAIN), walk(TESTS), walk(MODULES))
                 .flatMap(List::stream)
                 .toList();
-        List<String> named = found(CLASS, Files.readString(page));
+        List<String> named = found(CLASS, text);
         assertThat(named)
                 .isNotEmpty()
-                .filteredOn(name -> !VERTX_CLASSES.contains(name))
+                .filteredOn(name -> !LIBRARY_CLASSES.contains(name))
                 .filteredOn(name -> sources.stream().noneMatch(source -> source.endsWith(name + ".java")))
                 .as("classes that %s names, but that have moved or are gone", page)
                 .isEmpty();
@@ -76,16 +103,14 @@ class DesignDocumentsTest {
 
     @Test
     void every_question_between_nodes_has_its_row() throws IOException {
-        List<String> rows = Files.readAllLines(DESIGN.resolve("membership.md")).stream()
-                .filter(line -> line.startsWith("| `") && line.contains(" /internal/"))
-                .map(line -> line.substring(0, line.indexOf(" | ", line.indexOf(" | ") + 1)))
-                .toList();
+        List<String> rows = found(ROUTE, Files.readString(MAIN.resolve("protocol/package-info.java")));
         List<String> expected = PeerCalls.all().stream()
-                .map(call -> "| `" + call.route().method() + " " + call.route().path() + "` | "
-                        + about(call.answerer().message()))
+                .map(call ->
+                        "{@code " + call.route().method() + " " + call.route().path() + "}, about "
+                                + about(call.answerer().message()))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(10).containsAll(expected).hasSize(expected.size() + 1);
-        assertThat(rows).as("for operators").contains("| `GET /internal/fetch/:key` | one key");
+        assertThat(rows).as("for operators").contains("{@code GET /internal/fetch/:key}, about one key");
     }
 
     private static String about(Class<?> question) {

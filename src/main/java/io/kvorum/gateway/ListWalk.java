@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 /**
  * One client's scan of a key list, page by page. The client's timeout applies to each page, so the whole scan may take
  * any time. Used on the context of its bus, one page at a time.
+ *
+ * <p>A restricted caller gets one listing per readable prefix, so unreadable keys never reveal a directory.
  */
 public final class ListWalk {
     private static final int MAX_COUNTED = 10_000;

@@ -42,6 +42,9 @@ import java.util.function.ToIntFunction;
  *
  * <p>A backup's page is the same list, except that no value is read for a key on whose {@link KnownVersions known version} the replicas
  * agree.
+ *
+ * <p>A node that is still receiving counts only for the ranges that it holds. If a node fails or is slow, the rest are
+ * asked until every key has R responses. A page is rebuilt if the members change meanwhile.
  */
 final class ListCoordination {
     /** The maximum total size of a page's keys and values. A single entry may exceed it. */

@@ -18,6 +18,9 @@ import java.util.function.Function;
 /**
  * Requests by Vert.x Web Client, for calls that are on no hot path. The caller opens the connection: it checks who is at the other end
  * before anything is sent, and so knows whether a failed request may have arrived.
+ *
+ * <p>Replication and key operations use the core client instead. Their bodies are already encoded and they follow no
+ * redirects, so Web Client's copying and interceptors would only add latency. Both clients share connections.
  */
 public final class WebRequests {
     /** A redirect would take a token or a signature to somebody whom nobody has checked. */

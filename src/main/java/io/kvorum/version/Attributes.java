@@ -19,6 +19,9 @@ import java.util.TreeMap;
  *
  * <p>The static methods that take a byte range work on the output of {@link #fields} in place, inside a larger array.
  * Immutable.
+ *
+ * <p>A key that has unknown attributes is never purged. Key attributes merge by length and then by byte order, so
+ * numbers only increase.
  */
 public final class Attributes {
     public static final Attributes NONE = new Attributes(new byte[0]);

@@ -25,6 +25,12 @@ import java.util.function.ToIntFunction;
  * have started since this node last called them or last looked for its cluster. The request proceeds as soon as enough
  * peers respond, or a new attempt to reach them has failed too. Nothing has been applied by then, and the request keeps
  * at least half of its timeout. Used on the coordinator's loop.
+ *
+ * <p>A peer counts as down until it answers a ping, which can be over a second after its start. Requests share the
+ * pings that they cause, at most one per peer every 20 ms.
+ *
+ * <p>A request waits for a peer that is unresponsive or not ready only within 30 seconds of that peer's start, or this
+ * node's. No request waits longer than two seconds, or half of its time.
  */
 public final class PeerStartupWait {
     private final Discovery discovery;

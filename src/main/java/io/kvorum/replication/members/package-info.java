@@ -28,5 +28,38 @@
  *   <li>A new node acknowledges no write until it has heard from a member, because its member list may be out of date
  *       ({@code StartupGate}).
  * </ol>
+ *
+ * <p>After a clean shutdown, the first write waits up to {@code quorum.peerTimeoutMs} for all members to confirm the
+ * actor, and then takes a new one.
+ *
+ * <h2>Clocks</h2>
+ *
+ * <p>Pings return the member's wall clock, with half the round trip as uncertainty. {@code ClockComparison} finds the
+ * majority's time. Storage and replication use only {@code ClusterClock}, which substitutes it when the local clock is
+ * wrong.
+ *
+ * <ul>
+ *   <li>Every wall clock reading is checked against the monotonic clock, so that a jump cannot create a promise in the
+ *       future.
+ *   <li>A member that is down counts with its last reading, until this node restarts or its clock jumps.
+ *   <li>After a start or jump, requests wait for a ping ({@code ClockMonitor}). A jump also invalidates other members'
+ *       readings, which may predate a suspend.
+ *   <li>Nodes report their uncorrected clock, so that they cannot confirm each other's guesses.
+ *   <li>Time-based removal requires {@code Clock.isConfirmed}, so that a wrong clock can hide data but not destroy it.
+ *   <li>While all clocks agree, replicas accept future timestamps from each other. Otherwise an affected key would be
+ *       unusable until then. Rounds need only an ordering, and {@code HybridClock} does not adopt these timestamps.
+ * </ul>
+ *
+ * <h2>Levels</h2>
+ *
+ * <p>A node records a level that it requires in a new log segment and in {@code identity.json}. Older builds then
+ * reject the directory instead of mistaking it for corruption. A new member can follow one that already uses a level.
+ *
+ * <p>A member that is asked to admit an older node either refuses it, or holds the level back for it. A node's
+ * statement of its levels counts only between nodes with the same member list, so no admission is overlooked. If the
+ * admitting member is removed before the others hear of it, they refuse the older node's calls.
+ *
+ * <p>A new cluster immediately uses the highest level common to the founders present, provided that they report one.
+ * Responses of older latecomers are ignored ({@code PeerHttp}).
  */
 package io.kvorum.replication.members;

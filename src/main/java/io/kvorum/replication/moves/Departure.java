@@ -9,7 +9,27 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides whether a member that an operator removes leaves by a move, or immediately. Pure logic. */
+/**
+ * Decides whether a member that an operator removes leaves by a move, or immediately. Pure logic.
+ *
+ * <table>
+ * <caption>When a member leaves</caption>
+ * <tr><th>Situation</th><th>The member leaves</th></tr>
+ * <tr><td>all other members are up, and nothing else is changing</td>
+ *     <td>immediately; the others then rebalance</td></tr>
+ * <tr><td>another member is down or receiving, or another change is in progress</td>
+ *     <td>at the end of a move, so that no request fails</td></tr>
+ * <tr><td>it is receiving keys itself, too many members are down for a move, or only N are left and no move is adding
+ *         one</td>
+ *     <td>immediately</td></tr>
+ * </table>
+ *
+ * <p>If a move would lack its quorums only because a member is still {@code receiving} beside a dead one,
+ * {@code cluster leave} refuses to remove a member that is {@code up}, with status 4. Try again after the transfer. It
+ * also refuses if a running member's status arrives too late to tell. A member that is itself {@code receiving} leaves
+ * immediately, so beside a dead member, reads and conditional writes of its keys can fail until its successors have
+ * them.
+ */
 final class Departure {
     private Departure() {}
 

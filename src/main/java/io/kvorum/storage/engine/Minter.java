@@ -10,6 +10,9 @@ import io.kvorum.version.VectorClock;
 /**
  * The source of this node's dots. One counter serves all keys and only increases, so no dot is used twice. Whenever
  * this node may have lost a dot that another node holds, it switches to a new actor instead of counting on.
+ *
+ * <p>That is the case after a new directory, an unclean shutdown, a salvage, a dropped batch or a gain of key ranges.
+ * It is also the case until the members have confirmed the node's history.
  */
 final class Minter {
     private final String nodeId;

@@ -16,6 +16,9 @@ import java.util.function.ToLongFunction;
  * Lists the live keys of a {@link KeyTable} in order. The first list request builds a {@link KeyIndex}, which is kept
  * up to date from then on. If the index does not fit in memory, each request scans the table instead, so a full node
  * can still list its keys. Not thread-safe.
+ *
+ * <p>Tombstones are not indexed. Expired values are, and a node skips at most 4,096 per call. A node without memory for
+ * its index may scan its table once per large subdirectory.
  */
 final class KeyList {
     /** The maximum number of keys examined for one page. Some of them may no longer be live. */
