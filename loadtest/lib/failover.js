@@ -1,6 +1,6 @@
 // @ts-check
 /* global console */
-// Sends a request to one target after another, by the rules of src/docs/develop/languages.md.
+// Sends a request to one target after another, by the rules of src/docs/develop/http.md.
 import { sleep } from 'k6';
 import http from 'k6/http';
 import { Counter, Rate, Trend } from 'k6/metrics';

@@ -1,5 +1,5 @@
 // Counts in one key and follows it, through whichever node answers: go run count.go KEY TIMES URL...
-// src/docs/develop/languages.md explains the rules that it follows.
+// src/docs/develop/http.md explains the rules that it follows.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// The manual's EventSource example, as it is printed, on a page of another origin and behind deploy/nginx.conf.
+// The manual's EventSource example, on a page of another origin and behind deploy/nginx.conf.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -7,7 +7,7 @@ import { launch } from './browser.mjs';
 import { behindDeployedNginx } from './nginx.mjs';
 import { Cluster, PATIENCE_MS, TARGET, eventually, listening } from './nodes.mjs';
 
-const EXAMPLE = /```js\n([^]*?)```/.exec(readFileSync(`${TARGET}../src/docs/develop/watch.md`, 'utf8'))[1];
+const EXAMPLE = readFileSync(`${TARGET}../src/examples/browser/watch.js`, 'utf8');
 
 const cluster = new Cluster('manual');
 const site = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end('<!doctype html>'));

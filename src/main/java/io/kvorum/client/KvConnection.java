@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>Methods throw the {@link KvClientException} that the corresponding {@link KvClient} future would fail with. An
  * interrupted thread gets an {@link UnknownOutcomeException} and keeps its interrupt status. Calls made after
  * {@link #close()} or on an event loop throw {@link IllegalStateException}.
+ *
+ * <p>A connection does not keep the JVM alive. Its {@code watch} and {@code mirror} return once synchronized, by
+ * default within the client's timeout.
  */
 public final class KvConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);

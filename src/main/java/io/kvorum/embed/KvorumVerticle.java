@@ -27,6 +27,30 @@ import org.slf4j.LoggerFactory;
  * {@code stop}. When Vert.x closes, the node runs until all verticles have stopped, as with {@link EmbeddedKvorum}.
  *
  * <p>If it was deployed by name, {@link EmbeddedKvorum#find} returns its node.
+ *
+ * <h2>With vertx-config</h2>
+ *
+ * <table>
+ * <caption>With vertx-config</caption>
+ * <tr><th>In {@code config()}</th><th>Meaning</th></tr>
+ * <tr><td>{@code "kvorum": {…}}, or keys like {@code kvorum.http.port}</td>
+ *     <td>the node's settings; all else except {@code KVORUM_*} is then the application's</td></tr>
+ * <tr><td>{@code "http": {"port": 8090}} or {@code "http.port": 8090}</td>
+ *     <td>a setting, if there is no {@code kvorum} section</td></tr>
+ * <tr><td>{@code KVORUM_HTTP_PORT}, or the system property {@code kvorum.http.port}</td>
+ *     <td>a setting, with or without that section</td></tr>
+ * <tr><td>other environment variables and system properties</td><td>ignored</td></tr>
+ * <tr><td>any other key, such as {@code "TLS": {…}}</td><td>an error, so that typos are noticed</td></tr>
+ * </table>
+ *
+ * <p>Of two keys for one setting the later wins, so list your stores in rising priority. Variables count only if they
+ * are in {@code config()}. YAML and vertx-config turn {@code 007} into the number 7, so quote such an id, or set the
+ * store's {@code raw-data}.
+ *
+ * <p>System properties alone make no {@code kvorum} section, and vertx-config merges them with a file's keys of the
+ * same form. So if they override every {@code kvorum.} key of a properties file, its other keys count as the node's. If
+ * a {@code hierarchical} store of system properties covers the whole {@code kvorum} object, any key outside it is an
+ * error. In both cases, keep one setting under {@code kvorum} that is not a system property.
  */
 public final class KvorumVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(KvorumVerticle.class);

@@ -12,6 +12,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock acquired with {@link KvSharedData#lock(String, LockOptions)}. It renews its lease until it is released or
  * lost. It is not owned by a thread and is not reentrant. This class is thread-safe.
+ *
+ * <p>{@code withLock} and {@code unlock()} wait for the release, whereas {@code release()} does not. Closing the
+ * connection or Vert.x stops renewals, and only {@code isHeld()} reports that loss. {@code KvConnection.close()} waits
+ * for pending releases.
  */
 public final class KvLock implements Lock, Unlockable {
     private static final Logger LOG = LoggerFactory.getLogger(KvLock.class);

@@ -36,6 +36,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Sessions use plain writes, because nodes can remember a conditionally written key long after it expires. As a
  * result, checking that no other request has changed or destroyed a session is not atomic with the write that follows.
+ *
+ * <ul>
+ *   <li>A server waits for its own pending write of a session, even after {@code regenerateId()}.
+ *   <li>A request that changes nothing only extends the TTL, and undoes neither another request's change nor a logout.
+ *   <li>If two requests change a session, the second fails to save. The check is not atomic: within a few milliseconds,
+ *       the later write wins.
+ *   <li>If the outcome of a save stays unknown, the save fails unless a read shows that it was applied.
+ *   <li>An unknown cookie delays its request by a second, in case another server is still saving. Disable this with
+ *       {@code store.init(vertx, JsonObject.of("retryTimeout", 0))}.
+ * </ul>
  */
 public final class KvSessionStore implements SessionStore {
     private static final Logger LOG = LoggerFactory.getLogger(KvSessionStore.class);

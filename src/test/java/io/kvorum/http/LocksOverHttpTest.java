@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("deploy")
 class LocksOverHttpTest {
-    private static final Pattern FUNCTIONS = Pattern.compile("(?s)## Over HTTP.*?```bash\n(.*?)\n(acquire &&.*?)\n```");
+    private static final Pattern FUNCTIONS = Pattern.compile("(?s)\n(URL=.*?)\n(acquire &&.*?)\n");
     private static final String HAS_TOOLS =
             "[[ $(date +%3N) =~ ^[0-9]{3}$ ]] && (echo 7.84; curl -V | head -n 1 | cut -d ' ' -f 2) | sort -VC";
     private static final LockOptions PATIENT = LockOptions.DEFAULT.maxWait(Duration.ofMinutes(1));
@@ -63,7 +63,7 @@ class LocksOverHttpTest {
         java = KvSharedData.create(NODE.vertx(), NODE.client());
         // This waits until the new node takes conditional writes.
         await(await(java.lock("report", PATIENT)).unlock());
-        Matcher manual = FUNCTIONS.matcher(Files.readString(Path.of("src/docs/develop/locks.md")));
+        Matcher manual = FUNCTIONS.matcher(Files.readString(Path.of("src/examples/shell/lock.sh")));
         assertThat(manual.find()).isTrue();
         lastLineOfManual = manual.group(2);
         shell = new ProcessBuilder("bash").redirectErrorStream(true).start();

@@ -16,6 +16,10 @@ import java.util.function.UnaryOperator;
  *
  * <p>Arguments are validated, and values are converted to JSON, on the calling thread. An invalid argument may
  * therefore throw immediately.
+ *
+ * <p>Up to 64 stages run at once, and the pool grows slowly to at most 512 threads if all are blocked. A stage can
+ * safely wait for its own call. Blocking calls, lease renewals, listeners and {@code lost()} never queue behind stages,
+ * and closing a lock needs no pool thread. If you supply a small {@code executor}, stages must not wait for each other.
  */
 public interface AsyncKvorum {
 

@@ -5,6 +5,17 @@ import java.lang.reflect.Type;
 
 /**
  * An adapter for the application's JSON mapper; see {@link KvorumBuilder#json}. Implementations must be thread-safe.
+ *
+ * <p>The default mapper uses the Jackson modules that it finds, writes ISO dates with offset and zone, and ignores
+ * unknown fields. Some types do not survive a round trip through Jackson:
+ *
+ * <ul>
+ *   <li>Fields declared as {@code Object} return as JSON types, so a {@code BigDecimal} becomes a {@code Double}. Use a
+ *       record or a {@code TypeRef}.
+ *   <li>{@code java.sql.Timestamp} and {@code Calendar} lose their zone and sub-millisecond precision. Use
+ *       {@code java.time}.
+ *   <li>A relative {@code Path} that contains a colon becomes absolute.
+ * </ul>
  */
 public interface JsonCodec {
 

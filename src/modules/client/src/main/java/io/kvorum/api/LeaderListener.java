@@ -4,6 +4,9 @@ package io.kvorum.api;
  * Notified when a {@link Candidate} gains or loses leadership. The two calls alternate. If {@link #elected} is still
  * running when leadership ends, its thread is interrupted. If it still does not return, {@link #revoked} is called
  * concurrently on another thread, within a second of the loss. The candidate campaigns again once both have returned.
+ *
+ * <p>A candidate's {@code resign()} and {@code close()} wait up to 5 seconds for the listener. {@code revoked} may call
+ * {@code System.exit}.
  */
 public interface LeaderListener {
 

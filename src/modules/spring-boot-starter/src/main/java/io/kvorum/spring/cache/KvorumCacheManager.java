@@ -22,6 +22,14 @@ import org.springframework.util.ClassUtils;
 /**
  * A cache manager that stores Spring's caches in Kvorum, creating each on first use. Call the setters before then. This
  * class is thread-safe.
+ *
+ * <p>Unequal keys that print alike, such as {@code 7}, {@code 7L} and {@code "7"}, never get each other's values.
+ * Evicting one evicts them all.
+ *
+ * <p>An object used as a key is compared by all its fields, even transient ones, instead of {@code equals}. Equal
+ * objects that differ in a field therefore miss each other's entries, and objects of one class that print alike replace
+ * each other's. Nothing is cached under an object that has unreadable state, refers to over 10,000 others or is nested
+ * over 64 deep. Prefer an id, as in <code>&#64;Cacheable(key = "#order.id")</code>.
  */
 public final class KvorumCacheManager implements CacheManager {
     private static final Logger LOG = LoggerFactory.getLogger(KvorumCacheManager.class);

@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# Acquires, renews and releases a lock in the format of src/docs/develop/locks.md, with a lease of 20 seconds and a margin of 10.
+# Needs curl 7.84, openssl and GNU date. A complete client follows these rules:
+#
+# - Count the lease from when you first sent the last write that succeeded, on a monotonic clock. Stop your work when it ends. A 200
+#   without an ETag means that the value has expired already.
+# - Give each write an id, so that a repeat gets the original ETag and timestamp.
+# - If an acquisition's outcome stays unknown, read the key with r=linearizable. If it has your id, acquire it again with If-Match, and
+#   take the token from that response.
+# - After a 412 for a renewal, read it likewise. If it has your id and "renewed":true, a renewal was applied without your knowing, so
+#   renew with that ETag. Otherwise the lock is lost.
+# - After a 412 for a release, read it likewise, and release with that ETag only if it has your id.
+# - For atLeast, never write a TTL shorter than what remains of it. To release before then, PUT "released":true with the remainder as the
+#   TTL.
+
+URL=localhost:8080/kv/lock:report
+
+write() {  # succeeds at 200, and keeps the ETag only then: that of a 412 is another holder's
+  RESPONSE=$(curl -s -m 3 --retry 2 --retry-all-errors -w '\n%{http_code} %header{etag}' "$URL?id=$(date +%s%3N)-$ID" "$@")
+  read -r STATUS TAG <<<"${RESPONSE##*$'\n'}"
+  [[ $STATUS == 200 ]] && ETAG=$TAG
+}
+hold() {
+  write -X PUT -H "$1" -d '{"ttl":"30s","value":{"holder":"'"$HOSTNAME"'","id":"'"$ID"'","renewed":'"$2"'}}'
+}
+acquire() {
+  ID=$(openssl rand -hex 16)
+  until hold 'If-None-Match: *' false; do
+    [[ $STATUS == 412 ]] || { echo "$RESPONSE" >&2; return 1; }
+    [[ $(curl -s -m 35 -o /dev/null -w '%{http_code}' -H 'If-None-Match: *' "$URL?wait=30s") == [34]04 ]] || sleep 1
+  done
+  [[ $RESPONSE =~ \"timestamp\":\"([0-9]+)\.([0-9]+) ]] && TOKEN=$((BASH_REMATCH[1] * 65536 + 10#${BASH_REMATCH[2]}))
+}
+renew() { hold "If-Match: ${ETAG:?}" true; }
+release() { write -X DELETE -H "If-Match: ${ETAG:?}"; }
+
+acquire && echo "token $TOKEN" && renew && release
