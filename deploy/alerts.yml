@@ -8,6 +8,15 @@
 # Their tests: promtool test rules deploy/alerts.test.yml
 #
 # What clients do wrong sets none of them off. A restart may break every rule for a moment, so most wait some minutes.
+#
+# A dead node raises one alert: KvorumNodeDown, or KvorumNodesMissing if its target has vanished. KvorumPeerUnreachable fires once for
+# each running node that others cannot reach. If most nodes reach none of a zone's nodes, one KvorumNodeDown with a zone label replaces
+# the alerts about them. It and KvorumNodesMissing carry all labels of the targets except instance and pod, so another label that differs
+# between targets gives one alert for each value.
+#
+# For this, recording rules remember each target's kvorum_node_info. A dead node that Prometheus has never scraped, or that stayed down
+# while Prometheus was stopped for an hour, raises KvorumPeerUnreachable too, and does not count as part of its zone. Do not give the
+# targets labels named node or zone, which would replace those of the metrics.
 groups:
   - name: kvorum
     rules:

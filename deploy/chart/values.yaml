@@ -1,6 +1,11 @@
 # The manual's page operate/kubernetes.md explains installing, scaling and securing.
+#
+# To use this as a subchart, add it to your dependencies with a repository such as "file://../kvorum/deploy/chart", and optionally with
+# the condition kvorum.enabled. A second cluster in the same release needs an alias and a nameSuffix. With only fullnameOverride, each
+# service would select both clusters' pods.
 
 # 1, or 3 and more. Change it by `helm upgrade`, which moves the keys first. `kubectl scale` only stops pods.
+# A single node is unavailable during restarts.
 replicas: 3
 
 # There is no public image: deploy/build-image makes one for your registry.
@@ -11,6 +16,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# The next four values determine node ids and addresses, so never change them.
 # The StatefulSet's name and that of the service for clients. Empty to derive it from the release. Node ids are made of it.
 fullnameOverride: ""
 # Goes after the release's name, in names and selectors. A parent chart with two clusters gives each its own.
@@ -30,7 +36,7 @@ service:
 
 # Records in memory may take about two thirds of a limit of 1Gi or more. 1Gi holds four million keys with values of 100 bytes.
 resources:
-  # The request for memory follows the limit, because a node plans with all of it.
+  # The request for memory follows the limit, because a node plans with all of it. That for CPU never exceeds its limit.
   requests: {cpu: 500m}
   limits: {memory: 1Gi}
 
@@ -49,10 +55,12 @@ zoneSpread: ScheduleAnyway
 tls:
   enabled: false
   # A cert-manager issuer that signs for this cluster alone, such as {name: kv-ca, kind: Issuer}. Empty to have a CA made.
+  # It must populate ca.crt. If it also signs for others, set clusterSecret.secretName, so that they cannot join.
   issuerRef: {}
   # Further names by which clients call, such as that of a load balancer.
   dnsNames: []
-  # Instead of cert-manager: a secret with tls.crt, tls.key and ca.crt.
+  # Instead of cert-manager: a secret with tls.crt, tls.key and ca.crt. The certificate needs the common name kvorum-node, serverAuth
+  # and clientAuth. For the release kv, its hosts are *.kv-kvorum-nodes.NAMESPACE.svc.cluster.local and kv-kvorum.NAMESPACE.svc.cluster.local.
   secretName: ""
 
 accounts:
@@ -68,6 +76,7 @@ serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
+# With serviceMonitor, KvorumPodsMissing fires after five minutes with fewer pods than replicas, unless a shared alert reports them.
 prometheusRule:
   enabled: false
   labels: {}
@@ -97,7 +106,8 @@ backup:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1Gi}
 
-# The jobs that change the members when replicas changes.
+# The jobs that change the members when replicas changes. Each rendering gives the members job a new name, so that a return to an earlier
+# size needs no pruning. It deletes itself an hour after it ends, and Argo CD runs it as a hook.
 jobs:
   # False leaves out the hook that moves the keys before replicas falls. Helm then stops pods whatever keys they hold.
   scaleDown: true
@@ -112,6 +122,7 @@ updateStrategy: RollingUpdate
 
 admissionPolicy:
   # Pauses every update while a pod is down: also a rollback, one by Argo CD or kubectl, and one that is already under way.
+  # Kubernetes itself does not check the pods that are still to be updated, unless its MaxUnavailableStatefulSet feature is on.
   # Recommended, but whoever installs the chart must then be allowed to create cluster-wide ValidatingAdmissionPolicies.
   enabled: false
 
@@ -124,7 +135,7 @@ serviceAccount:
   # An existing service account for nodes and jobs, which needs no permissions. Empty for the namespace's default.
   name: ""
 
-# The image's user. The jobs run with it too.
+# The image's user. The jobs run with it too. On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
@@ -140,6 +151,8 @@ nodeSelector: {}
 tolerations: []
 # Empty to prefer a machine of its own for each pod.
 affinity: {}
+# The JVM gets the memory limit through -XX:MaxRAM. Override that with JAVA_TOOL_OPTIONS or JDK_JAVA_OPTIONS, and a flag of jvm.options
+# with _JAVA_OPTIONS.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

@@ -35,7 +35,8 @@ class CliDocumentationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"reference/cli.md, 20", "operate/import-export.md, 5", "operate/backup.md, 5"})
+    @CsvSource({"reference/cli.md, 20", "operate/import-export.md, 5", "operate/backup.md, 5", "operate/old-files.md, 3"
+    })
     void examples_of_the_document_are_understood(String page, int fewest) throws IOException {
         String document = Files.readString(Path.of("src/docs", page)).replace("\\\n", "");
         Matcher block = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL).matcher(document);
