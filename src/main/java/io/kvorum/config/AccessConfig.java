@@ -38,7 +38,7 @@ public record AccessConfig(
             new BooleanType(),
             true,
             "Whether an embedded node serves requests on the event bus, which has no authentication. Set to false"
-                    + " if the bus is clustered or bridged.");
+                    + " if a bridge exposes its addresses. That also disables client().");
 
     static final AccessConfig DEFAULT = new AccessConfig(
             ACCOUNTS_FILE.defaultValue(),

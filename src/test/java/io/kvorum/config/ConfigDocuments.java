@@ -76,25 +76,24 @@ final class ConfigDocuments {
         });
     }
 
-    /** The variable of a setting, and its flag if it has one of its own. */
-    static String variableAndFlag(ConfigField<?> field) {
-        String variable = "`" + field.env() + "`";
-        return field.flag().startsWith("--set") ? variable : variable + ", `" + field.flag() + "`";
+    /** The path of a setting, and its flag if it has one of its own. */
+    static String pathAndFlag(ConfigField<?> field) {
+        String path = "`" + field.path() + "`";
+        return field.flag().startsWith("--set") ? path : path + ", `" + field.flag() + "`";
     }
 
     private static String table(String section) {
         StringBuilder table = new StringBuilder("""
-                | Setting | Type | Default | Range | What it does | Variable, flag |
-                |---|---|---|---|---|---|
+                | Setting | Type | Default | Range | What it does |
+                |---|---|---|---|---|
                 """);
         for (ConfigField<?> field : ConfigFields.inSection(section)) {
             List<String> cells = List.of(
-                    "`" + field.path() + "`",
+                    pathAndFlag(field),
                     field.typeName().replace("{\"id\", \"address\"}", "`{\"id\", \"address\"}`"),
                     field.defaultText(),
                     field.range(),
-                    field.description(),
-                    variableAndFlag(field));
+                    field.description());
             table.append("| ").append(String.join(" | ", cells)).append(" |\n");
         }
         return table.toString();

@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,9 +37,11 @@ class ConfigDocumentsTest {
     void reference_names_every_setting_with_variable_and_flag() {
         String reference = ConfigDocuments.read(ConfigDocuments.REFERENCE);
         for (ConfigField<?> field : ConfigFields.all()) {
-            assertThat(reference)
-                    .as(field.path())
-                    .contains("| `" + field.path() + "` |", "| " + ConfigDocuments.variableAndFlag(field) + " |");
+            assertThat(reference).as(field.path()).contains("| " + ConfigDocuments.pathAndFlag(field) + " |");
+            String snakeCase = field.path().replaceAll("[A-Z]", "_$0").replace('.', '_');
+            assertThat(field.env())
+                    .as("the variable, by the reference's rule")
+                    .isEqualTo("KVORUM_" + snakeCase.toUpperCase(Locale.ROOT));
         }
     }
 
