@@ -66,6 +66,13 @@
     </file>
   </files>
   <fileSets>
+    <!-- Under the path that the alerts and units name. -->
+    <fileSet>
+      <directory>${kvorum.root}/src/docs</directory>
+      <outputDirectory>src/docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>${kvorum.root}/conf</directory>
       <outputDirectory>conf</outputDirectory>
