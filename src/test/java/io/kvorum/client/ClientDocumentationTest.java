@@ -19,6 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientDocumentationTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?class (\\w+).*?)```", Pattern.DOTALL);
 
+    /** The README leaves out the imports. */
+    private static String readmeExample() throws IOException {
+        String readme = Files.readString(Path.of("README.md"));
+        Matcher example = EXAMPLE.matcher(readme.substring(readme.indexOf("## Embedded in Vert.x")));
+        assertThat(example.find()).isTrue();
+        return "import io.kvorum.embed.*; import io.vertx.core.*; import io.vertx.core.json.*;\n" + example.group(1);
+    }
+
     @Test
     void every_java_example_compiles(@TempDir Path directory) throws IOException {
         Matcher example = EXAMPLE.matcher(Files.readString(Path.of("src/docs/develop/vertx.md"))
@@ -33,6 +41,8 @@ class ClientDocumentationTest {
             Path source = directory.resolve(example.group(2) + ".java");
             arguments.add(Files.writeString(source, example.group(1)).toString());
         }
+        arguments.add(Files.writeString(directory.resolve("App.java"), readmeExample())
+                .toString());
         assertThat(arguments).hasSizeGreaterThan(9);
 
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

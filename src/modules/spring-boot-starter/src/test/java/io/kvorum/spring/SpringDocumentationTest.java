@@ -38,7 +38,8 @@ class SpringDocumentationTest {
         }
 
         String readme = Files.readString(README);
-        String pages = manual() + readme.substring(readme.indexOf("kvorum-spring-boot-starter"));
+        int starter = readme.indexOf("kvorum-spring-boot-starter");
+        String pages = manual() + readme.substring(starter, readme.indexOf("\n## ", starter));
 
         assertThat(CODE.matcher(pages).results().map(block -> block.group(1)))
                 .isNotEmpty()
