@@ -79,7 +79,7 @@ class LocalClusterIT {
 
     @Test
     @Tag("long")
-    @Tag("full")
+    @Tag("deploy")
     void a_start_of_nodes_that_refuse_each_other_succeeds_and_says_that_they_do_not_serve() throws Exception {
         flags = "--set cluster.name={id}";
 
