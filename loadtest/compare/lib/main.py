@@ -17,6 +17,8 @@ import builds
 import cores
 import disk
 import engines
+import first_calls
+import first_minute
 import growth
 import heap
 import idempotency
@@ -29,6 +31,7 @@ import security
 import sessions
 import spring
 import stall
+import start
 import startup
 import throughput
 import turns
@@ -49,6 +52,9 @@ MODES = {
     "turns": turns,
     "own-clients": own_clients,
     "vertx-client": vertx_client,
+    "start": start,
+    "first-calls": first_calls,
+    "first-minute": first_minute,
     "startup": startup,
     "cores": cores,
     "watch": watch,
@@ -66,7 +72,17 @@ MODES = {
     "security": security,
 }
 SUBJECTS = list(dict.fromkeys([*ALL, *(kind.name for kind in (*stall.SUBJECTS, *own_clients.SUBJECTS))]))
+MODE_DEFAULTS = {
+    "builds": builds.DEFAULTS,
+    "members": builds.DEFAULTS,
+    "operations": operations.DEFAULTS,
+    "start": start.DEFAULTS,
+    "first-calls": first_calls.DEFAULTS,
+    "first-minute": first_minute.DEFAULTS,
+}
+BASELINE_MODES = ("builds", "members", "start", "first-minute", "startup", "vertx-client", "heap", "own-clients", "ycsb", "operations")
 QUICK = {
+    "starts": 1,
     "settle": 1,
     "seconds": 2,
     "warmup": 1,
@@ -147,13 +163,14 @@ def parser():
     add = root.add_argument
     add("mode", nargs="?", choices=[*MODES, "all"], default="compare", help="what to measure (default: compare)")
     add("--quick", action="store_true", help="a few seconds a cell: shows that all works, not how fast it is")
-    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall, cores and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
+    add("--subjects", type=names, metavar="A,B", help="what compare, ycsb, own-clients, stall, start, first-minute, cores and operations measure (default: all they can; ycsb: kvorum-3,etcd-3; operations: kvorum-disk-3)")
     add("--connections", type=positives, metavar="N,N", help="of compare and turns (default: 1,64,256)")
     add("--seconds", type=positive, metavar="N", help="of one round of a cell (default: 10; ycsb: 3)")
     add("--settle", type=positive, metavar="N", help="seconds of PUT, then of GET, before what is measured, three times as many with three nodes; ycsb: the longest warm-up of a row (default: 30)")
     add("--warmup", type=positive, metavar="N", help="seconds before the rounds of a cell (default: 3; ycsb: 1)")
     add("--rounds", type=positive, metavar="N", help="of a cell; the median speaks for it (default: 3)")
-    add("--starts", type=positive, metavar="N", help="of turns, builds, startup and security: no JVM compiles as the one before (default: 1)")
+    add("--starts", type=positive, metavar="N", help="of turns, builds, start, first-calls, startup and security: no JVM compiles as the one before (default: 1; start: 3; first-calls: 10)")
+    add("--busy-loops", type=int, choices=range(65), metavar="N", help="of first-calls: processes that only take processor time (default: 2)")
     add("--keys", type=positive, metavar="N", help="how many there are (default: 100000; ycsb: 10000)")
     add("--value-bytes", type=positive, metavar="N", help="of each value (default: 100)")
     add("--growth-keys", type=positives, metavar="N,N", help="the sizes of the node in growth (default: 1000000,5000000)")
@@ -164,13 +181,13 @@ def parser():
     add("--keep", type=Path, metavar="DIR", help="of operations: keeps the loaded data directories there, and starts later runs from them")
     add("--random-keys", choices=disk.VALUES, help="disk only loads such values under random keys, and counts the bytes that the node writes")
     add("--loops", type=positives, metavar="N,N", help="event loops of the nodes that cores compares (default: 1,3)")
-    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and own-clients, ycsb and operations")
+    add("--baseline", type=jar_files, metavar="JAR,JAR", help="other builds of Kvorum, for builds, members, startup, vertx-client and heap (default: the same jar), and start, first-minute, own-clients, ycsb and operations")
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
     add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
     add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
-    add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb: further JVM flags of Kvorum's nodes, but not of a baseline's")
-    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory: none)")
+    add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
+    add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory, start and first-calls: none)")
     add("--out", type=Path, metavar="DIR", help="for the results (default: target/compare)")
     add("--data", type=Path, metavar="DIR", help="for the stores' files, which are removed (default: DIR of --out)")
     # What the shell script found or built.
@@ -193,6 +210,7 @@ DEFAULTS = {
     "warmup": 3,
     "rounds": 3,
     "starts": 1,
+    "busy_loops": 2,
     "keys": 100_000,
     "value_bytes": 100,
     "growth_keys": [1_000_000, 5_000_000],
@@ -223,7 +241,7 @@ def options_of(arguments):
             environment += [f"--{name.replace('_', '-')}={text}"]
     from_environment = vars(root.parse_args(environment))
     quick, defaults = ({**QUICK, **ycsb.QUICK}, {**DEFAULTS, **ycsb.DEFAULTS}) if flags["mode"] == "ycsb" else (QUICK, DEFAULTS)
-    of_mode = {"builds": builds.DEFAULTS, "members": builds.DEFAULTS, "operations": operations.DEFAULTS}.get(flags["mode"], {})
+    of_mode = MODE_DEFAULTS.get(flags["mode"], {})
     layers = (flags, from_environment, quick if flags["quick"] else {}, of_mode, defaults)
     merged = {name: next((layer[name] for layer in layers if layer.get(name) is not None), None) for name in DEFAULTS}
     options = types.SimpleNamespace(**{**flags, **merged})
@@ -232,21 +250,23 @@ def options_of(arguments):
     if options.jar is not None:
         # The stores run in directories of their own.
         options.jar = options.jar.resolve()
-    if options.baseline is not None and options.mode not in ("builds", "members", "startup", "vertx-client", "heap", "own-clients", "ycsb", "operations"):
-        root.error(f"only builds, members, startup, vertx-client, heap, own-clients, ycsb and operations measure beside a --baseline, found {options.mode}")
-    if (options.profile or options.node_flags) and options.mode not in ("ycsb", "all"):
-        root.error(f"only ycsb takes --profile and --node-flags, found {options.mode}")
+    if options.baseline is not None and options.mode not in BASELINE_MODES:
+        root.error(f"only {', '.join(BASELINE_MODES)} measure beside a --baseline, found {options.mode}")
+    if options.profile and options.mode not in ("ycsb", "all"):
+        root.error(f"only ycsb takes --profile, found {options.mode}")
+    if options.node_flags and options.mode not in ("ycsb", "first-minute", "all"):
+        root.error(f"only ycsb and first-minute take --node-flags, found {options.mode}")
     if flags["only"] and options.mode not in ("ycsb", "operations", "all"):
         root.error(f"only ycsb and operations take --only, found {options.mode}")
     check_rows(root, options)
     check_operations(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
         root.error("turns measures kvorum-1 beside redis: name both among the --subjects, or compare with etcd by ycsb")
-    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS, "ycsb": ycsb.SUBJECTS}.get(options.mode, ())
+    kinds = {"compare": ALL.values(), "stall": stall.SUBJECTS, "own-clients": own_clients.SUBJECTS, "ycsb": ycsb.SUBJECTS, "first-minute": ycsb.SUBJECTS}.get(options.mode, ())
     measurable = [kind.name for kind in kinds]
     if measurable and not set(measurable) & set(options.subjects):
         root.error(f"{options.mode} measures {', '.join(measurable)}: name one of them among the --subjects")
-    if options.mode in ("security", "cores") and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
+    if options.mode in ("security", "cores", "start") and not {"kvorum-1", "kvorum-3"} & set(options.subjects):
         root.error(f"{options.mode} measures Kvorum: name kvorum-1 or kvorum-3 among the --subjects")
     return options
 
@@ -254,10 +274,11 @@ def options_of(arguments):
 def needs(options):
     """What the shell script has to build besides Kvorum."""
     chosen = any(name.startswith("etcd") for name in options.subjects)
-    asked = chosen and options.mode in ("compare", "ycsb", "stall", "own-clients")
+    asked = chosen and options.mode in ("compare", "ycsb", "first-minute", "stall", "own-clients")
     etcd = ["etcd"] if asked or options.mode in ("watch", "all") else []
     libraries = [mode for mode in ("spring", "ycsb") if options.mode in (mode, "all")]
-    archive = [] if options.mode == "operations" else ["archive"]
+    libraries += ["ycsb"] if options.mode == "first-minute" else []
+    archive = [] if options.mode in ("operations", "start", "first-calls") else ["archive"]
     return archive + etcd + libraries + (["cassandra"] if "cassandra-3" in options.subjects and options.mode in ("stall", "own-clients", "operations", "all") else [])
 
 

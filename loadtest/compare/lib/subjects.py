@@ -250,6 +250,9 @@ class Kvorum(Subject):
             self.run(Server(name, self.command(i), self.stage.directory(name)))
         self.await_ready()
 
+    def jvm(self) -> list[str]:
+        return [*java(self.options), *self.flags]
+
     def build(self):
         """The jar, and the archive of its classes if there is one."""
         return (self.options.jar, self.options.archive) if self.jar is None else (self.jar, None)
@@ -266,7 +269,7 @@ class Kvorum(Subject):
     def command(self, index):
         directory = self.stage.root / self.directory(index)
         jar, archive = self.build()
-        command = [*java(self.options), *self.flags]
+        command = self.jvm()
         if archive is not None and archive.exists():
             command += [f"-XX:SharedArchiveFile={archive}"]
         command += ["-jar", jar, "server", "--id", self.node(index)]

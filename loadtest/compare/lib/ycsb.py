@@ -10,7 +10,7 @@ from own_clients import KvorumDisk3, await_idle, baseline
 from report import progress
 from settling import compilers_first, until_compilers_rest
 from subjects import Etcd3, Kvorum3
-from ycsb_clients import Loaded, loaded
+from ycsb_clients import Loaded, compiled, loaded
 from ycsb_rows import Row, matching
 from ycsb_tables import show_all, show_row
 
@@ -33,7 +33,7 @@ def run(context: Any) -> None:
     flags = [*(QUICK_FLAGS if options.quick else []), *(PROFILE_FLAGS if options.profile else [])]
     results: list[dict[str, Any]] = []
     with context.started_together(kinds_of(options, flags), java_opts=JAVA_OPTS) as subjects, contextlib.ExitStack() as clients:
-        stores = [clients.enter_context(loaded(subject, flags)) for subject in subjects]
+        stores = [clients.enter_context(loaded(subject, compiled(subject), flags)) for subject in subjects]
         for store in stores:
             prepare(store, rows, options)
         for row in rows:

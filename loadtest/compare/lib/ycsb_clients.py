@@ -88,22 +88,33 @@ class Loaded:
             progress(f"recorded {file}")
 
 
-@contextlib.contextmanager
-def loaded(store: Any, flags: list[str]) -> Iterator[Loaded]:
-    """Compiles the workloads with the store's client, and runs them in a JVM with these flags."""
+def main_class(store: Any) -> str:
+    return "EtcdClient" if isinstance(store, Etcd) else "KvorumClient"
+
+
+def compiled(store: Any) -> str:
+    """Compiles the workloads with the client of a store, which need not run yet. Returns their class path."""
     libraries = store.options.ycsb
     if isinstance(store, Etcd):
-        main, arguments = "EtcdClient", [store.url]
         client, sourcepath = libraries / "jetcd" / "*", str(SOURCES)
     else:
-        urls = ",".join(store.url_of(i) for i in range(store.nodes))
-        main, arguments = "KvorumClient", [urls, "after" if store.version().startswith(VERSIONS_WITHOUT_FROM) else "from"]
         client, sources = client_of(store)
         sourcepath = f"{SOURCES}:{sources}"
     progress(f"compiling the client of {store.name}")
     classes = store.stage.directory(f"{store.name}-client")
     classpath = f"{classes}:{client}:{libraries / 'core' / '*'}"
     javac = ["javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-encoding", "UTF-8", "-d", classes]
-    run_client([*javac, "-cp", classpath, "-sourcepath", sourcepath, SOURCES / f"{main}.java"], 300)
-    with running([*JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main, *arguments]) as generator:
+    run_client([*javac, "-cp", classpath, "-sourcepath", sourcepath, SOURCES / f"{main_class(store)}.java"], 300)
+    return classpath
+
+
+@contextlib.contextmanager
+def loaded(store: Any, classpath: str, flags: list[str]) -> Iterator[Loaded]:
+    """Runs the compiled workloads in a JVM with these flags."""
+    if isinstance(store, Etcd):
+        arguments = [store.url]
+    else:
+        urls = ",".join(store.url_of(i) for i in range(store.nodes))
+        arguments = [urls, "after" if store.version().startswith(VERSIONS_WITHOUT_FROM) else "from"]
+    with running([*JAVA, *CLIENT_FLAGS, *flags, "-cp", classpath, main_class(store), *arguments]) as generator:
         yield Loaded(store, generator)

@@ -39,6 +39,7 @@ final class Workloads {
         return switch (arguments.get("workload")) {
             case "ycsb" -> closedLoop(callers, coreMix(arguments)::transact);
             case "put" -> closedLoop(callers, values(arguments)::putAny);
+            case "first-puts" -> closedLoop(callers, unwrittenValues(arguments)::putAny);
             case "get" -> closedLoop(callers, values(arguments)::getAny);
             case "cas" -> {
                 Duration ttl = Duration.ofSeconds(number(arguments, "ttl"));
@@ -88,9 +89,13 @@ final class Workloads {
         return mix;
     }
 
-    private Values values(Map<String, String> arguments) {
+    private Values unwrittenValues(Map<String, String> arguments) {
         Values.Kind kind = Values.Kind.valueOf(arguments.get("kind"));
-        Values values = new Values(store, kind, number(arguments, "bytes"), number(arguments, "keys"));
+        return new Values(store, kind, number(arguments, "bytes"), number(arguments, "keys"));
+    }
+
+    private Values values(Map<String, String> arguments) {
+        Values values = unwrittenValues(arguments);
         loadOnce(values.prefix(), () -> values.load(LOAD_CALLERS));
         return values;
     }
