@@ -555,7 +555,7 @@
                     <Class-Path>rocksdbjni.jar</Class-Path>
                     <Multi-Release>true</Multi-Release>
                     <Implementation-Version>${project.version}</Implementation-Version>
-                    <Add-Opens>java.base/java.nio java.base/sun.nio.ch java.base/java.lang</Add-Opens>
+                    <Add-Opens>java.base/java.nio java.base/sun.nio.ch java.base/java.lang jdk.management/com.sun.management.internal</Add-Opens>
                     <!-- For io_uring and epoll. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>

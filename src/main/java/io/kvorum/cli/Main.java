@@ -34,6 +34,7 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.StandardOutput;
 import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.cli.watch.WatchCommand;
+import io.kvorum.runtime.CompilerDirectives;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.security.Security;
@@ -69,8 +70,11 @@ public final class Main {
         TypedPath.tolerateWorkingDirectory();
         if (isServer(args)) {
             ServerLogConfigurator.expectServer();
+            CompilerDirectives.addIfUseful();
         } else if (args.length > 0) {
             startLightly();
+            // A command uses the JDK's sockets, but Vert.x would unpack and load the native transports anyway.
+            System.setProperty("io.netty.transport.noNative", "true");
         }
         Console console = console();
         // Beyond ASCII a server is only told names of files, and those Java writes by the locale as it read them.

@@ -1,47 +1,43 @@
 package io.kvorum.cli.server;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.pattern.Abbreviator;
+import ch.qos.logback.classic.pattern.TargetLengthBasedClassNameAbbreviator;
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.util.CachingDateFormatter;
 
 /**
  * Log lines for people. A busy node writes dozens in a millisecond that differ only in their message, so what stands before the message
- * is made once for all of them. Used on the log's thread.
+ * is made once for all of them. A pattern layout would load all of Logback's converters at each start. Used on the log's thread.
  */
 final class TextLines extends LayoutBase<ILoggingEvent> {
-    private static final String HEAD = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{20} - ";
+    private static final int LEVEL_WIDTH = 5;
+    private static final int LOGGER_WIDTH = 20;
 
-    private final PatternLayout heads;
-    private final PatternLayout failures;
+    private final CachingDateFormatter times = new CachingDateFormatter("yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+    private final Abbreviator loggers = new TargetLengthBasedClassNameAbbreviator(LOGGER_WIDTH);
+    private final ThrowableProxyConverter failures = new ThrowableProxyConverter();
     private ILoggingEvent last;
     private String head;
 
     TextLines(LoggerContext context) {
-        heads = layout(context, HEAD + "%nopex");
-        failures = layout(context, HEAD + "%msg%n");
-    }
-
-    private static PatternLayout layout(LoggerContext context, String pattern) {
-        PatternLayout layout = new PatternLayout();
-        layout.setContext(context);
-        layout.setPattern(pattern);
-        layout.start();
-        return layout;
+        failures.setContext(context);
+        failures.start();
     }
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        if (event.getThrowableProxy() != null) {
-            return failures.doLayout(event);
-        }
         if (last == null
                 || last.getTimeStamp() != event.getTimeStamp()
                 || !last.getLevel().equals(event.getLevel())
                 || !last.getLoggerName().equals(event.getLoggerName())) {
             last = event;
-            head = heads.doLayout(event);
+            String level = event.getLevel().toString();
+            head = times.format(event.getTimeStamp()) + " " + level + " ".repeat(LEVEL_WIDTH - level.length()) + " "
+                    + loggers.abbreviate(event.getLoggerName()) + " - ";
         }
-        return head + event.getFormattedMessage() + System.lineSeparator();
+        return head + event.getFormattedMessage() + System.lineSeparator() + failures.convert(event);
     }
 }
