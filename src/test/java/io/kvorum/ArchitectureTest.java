@@ -73,6 +73,10 @@ class ArchitectureTest {
             "embed",
             "cli");
 
+    private static final Pattern MAPPER_CALLS = Pattern.compile(
+            "com\\.fasterxml\\.jackson\\.databind\\."
+                    + "|io\\.vertx\\.core\\.json\\.Json(\\.|(Object|Array)\\.(encode|toBuffer|map|<init>\\(.*(String|Buffer)\\)))");
+
     private static final List<String> PURE = PACKAGES.subList(0, PACKAGES.indexOf("replication"));
     private static final List<String> DETERMINISTIC = PACKAGES.subList(0, PACKAGES.indexOf("replication") + 1);
 
@@ -351,6 +355,19 @@ class ArchitectureTest {
     }
 
     /** Any release of Vert.x may change these packages, so an upgrade should have few classes to review. */
+    @Test
+    void no_call_between_nodes_or_over_http_loads_the_object_mapper() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.kvorum.protocol..", "io.kvorum.peer..", "io.kvorum.http..")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe("the object mapper", access -> MAPPER_CALLS
+                        .matcher(access.getTarget().getFullName())
+                        .lookingAt()))
+                .because("loading it stalls an event loop; PlainJson does without")
+                .check(CLASSES);
+    }
+
     @Test
     void only_adapters_use_the_internals_of_vertx() {
         noClasses()

@@ -15,6 +15,7 @@ import io.kvorum.config.Libraries;
 import io.kvorum.json.ArrayItems;
 import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.RequestFields;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -355,7 +356,10 @@ public final class RawClient {
 
     /** Succeeds if the node accepts requests, and otherwise fails with {@link UnavailableException}. */
     public Future<JsonObject> ready() {
-        return get("/health/ready", "application/json", answer -> new JsonObject(textWith("ready", answer)));
+        return get(
+                "/health/ready",
+                "application/json",
+                answer -> PlainJson.object(Buffer.buffer(textWith("ready", answer))));
     }
 
     /** Returns the node's metrics in the Prometheus text format. */

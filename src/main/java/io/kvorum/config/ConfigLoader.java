@@ -1,8 +1,10 @@
 package io.kvorum.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -164,9 +166,18 @@ public final class ConfigLoader {
     }
 
     private ConfigLoader readCode(JsonObject overrides) {
-        byte[] text = overrides.encode().getBytes(StandardCharsets.UTF_8);
+        byte[] text = encode(overrides);
         readTree(JsonDocument.parse(text, CODE, errors), path -> CODE);
         return this;
+    }
+
+    /** The object mapper is slow to load, so it gets only values of other types than JSON's own, such as a set. */
+    private static byte[] encode(Object value) {
+        try {
+            return new JacksonCodec().toBuffer(value).getBytes();
+        } catch (EncodeException | ClassCastException needsMapper) {
+            return Json.encodeToBuffer(value).getBytes();
+        }
     }
 
     private void readFile(Path file) {
@@ -221,8 +232,7 @@ public final class ConfigLoader {
             setText(field, text, source);
             return;
         }
-        JsonNode json = JsonDocument.parse(Json.encodeToBuffer(value).getBytes(), source, errors)
-                .root();
+        JsonNode json = JsonDocument.parse(encode(value), source, errors).root();
         if (json == null) {
             settings.putBad(field, path -> source);
         } else {

@@ -8,10 +8,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
@@ -28,16 +27,14 @@ import java.util.regex.Pattern;
  */
 final class JsonDocument {
     private static final int MAX_DEPTH = 32;
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .enable(
-                            JsonReadFeature.ALLOW_JAVA_COMMENTS,
-                            JsonReadFeature.ALLOW_YAML_COMMENTS,
-                            JsonReadFeature.ALLOW_TRAILING_COMMA)
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .build())
-                    .build())
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(
+                    JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                    JsonReadFeature.ALLOW_YAML_COMMENTS,
+                    JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
     private static final String NOT_UTF8 = "the file is not valid UTF-8";
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_$.-]{1,64}");
@@ -66,7 +63,7 @@ final class JsonDocument {
         byte[] text = inUtf8(saved);
         JsonDocument document = new JsonDocument(name, errors);
         int before = errors.size();
-        try (JsonParser parser = MAPPER.createParser(text)) {
+        try (JsonParser parser = JSON.createParser(text)) {
             document.read(parser);
             // The parser reads overlong forms, and takes some wrong bytes in a name for a name that it has seen.
             if (errors.size() == before && !Utf8.isValid(text)) {
@@ -143,7 +140,7 @@ final class JsonDocument {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser, path);
             case START_ARRAY -> {
-                ArrayNode array = MAPPER.createArrayNode();
+                ArrayNode array = NODES.arrayNode();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
                     array.add(value(parser, path + "[" + array.size() + "]"));
                 }
@@ -171,14 +168,21 @@ final class JsonDocument {
 
     private static JsonNode scalar(JsonParser parser) throws IOException {
         try {
-            return MAPPER.readTree(parser);
-        } catch (NumberFormatException e) {
+            return switch (parser.currentToken()) {
+                case VALUE_STRING -> NODES.textNode(parser.getText());
+                case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
+                case VALUE_NUMBER_FLOAT ->
+                    NODES.numberNode(parser.getDecimalValue().stripTrailingZeros());
+                case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+                default -> NODES.nullNode();
+            };
+        } catch (NumberFormatException | ArithmeticException e) {
             throw new JsonParseException(parser, "a number is out of range", parser.currentTokenLocation());
         }
     }
 
     private ObjectNode object(JsonParser parser, String path) throws IOException {
-        ObjectNode object = MAPPER.createObjectNode();
+        ObjectNode object = NODES.objectNode();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String key = parser.currentName();
             String child = path.isEmpty() ? printable(key) : path + "." + printable(key);

@@ -21,6 +21,7 @@ import io.kvorum.request.ProblemJson;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.RequestRules;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.runtime.VertxScheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -169,6 +170,6 @@ public final class KvBusRoutes {
             return;
         }
         byte[] problem = ProblemJson.encode(failure, null, write);
-        message.reply(new JsonObject().put("error", new JsonObject(Buffer.buffer(problem))));
+        message.reply(new JsonObject().put("error", PlainJson.object(Buffer.buffer(problem))));
     }
 }

@@ -6,7 +6,9 @@ import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.server.Audience;
 import io.kvorum.request.Operation;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -50,7 +52,7 @@ final class OpenApi {
 
     Future<Answer> get(Exchange exchange) {
         if (document == null) {
-            document = (generate(paths.get()).encodePrettily() + "\n").getBytes(StandardCharsets.UTF_8);
+            document = (PlainJson.encodePrettily(generate(paths.get())) + "\n").getBytes(StandardCharsets.UTF_8);
         }
         return Future.succeededFuture(Answer.json(document));
     }
@@ -77,7 +79,7 @@ final class OpenApi {
 
     private static JsonObject template() {
         try (InputStream in = OpenApi.class.getResourceAsStream(TEMPLATE)) {
-            return new JsonObject(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return PlainJson.object(Buffer.buffer(in.readAllBytes()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -50,6 +50,7 @@ final class StartingAccess {
      */
     static void audit(KvorumConfig config) {
         JsonObject changed = differing(config.toJson(), KvorumConfig.defaults().toJson());
+        // This also loads the object mapper, which the first JWT would otherwise load on an event loop.
         Audit.event("settings", "by", System.getProperty("user.name"), "settings", changed.encode());
     }
 

@@ -13,6 +13,7 @@ import io.kvorum.port.Entropy;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.request.ProblemJson;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.MalformedRecordException;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
@@ -217,7 +218,7 @@ final class PeerHttp {
      */
     private static KvorumException ownProblem(Wire.Reply response) {
         try {
-            JsonObject problem = new JsonObject(response.body());
+            JsonObject problem = PlainJson.object(response.body());
             if (!problem.getString("type", "").startsWith(ProblemJson.TYPE_PREFIX)) {
                 return null;
             }

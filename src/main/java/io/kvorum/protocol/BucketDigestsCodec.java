@@ -8,6 +8,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -40,7 +41,7 @@ final class BucketDigestsCodec {
         JsonObject json = buckets == null
                 ? JsonObject.of("scan", request.scan())
                 : JsonObject.of("keys", buckets.ranges().toString(), "width", buckets.width());
-        return json.toBuffer();
+        return PlainJson.encode(json);
     }
 
     /** @throws KvorumException INVALID_REQUEST if the body is not such a request */

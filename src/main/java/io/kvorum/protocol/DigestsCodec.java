@@ -7,6 +7,7 @@ import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ public final class DigestsCodec {
     private DigestsCodec() {}
 
     static Buffer encodeRequest(Buckets buckets) {
-        return JsonObject.of("keys", buckets.ranges().toString()).toBuffer();
+        return PlainJson.encode(JsonObject.of("keys", buckets.ranges().toString()));
     }
 
     /** @throws KvorumException INVALID_REQUEST if the body is not such a request */

@@ -5,6 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.json.JsonShape;
 import io.kvorum.request.RequestRules;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.HybridTimestamp;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -46,7 +47,7 @@ final class HintsCodec {
     /** @throws KvorumException OUTCOME_UNKNOWN if the body is not such a response */
     static Map<String, HybridTimestamp> decodeAnswer(Buffer body) {
         try {
-            if (body == null || !(new JsonObject(body).getValue("hints") instanceof JsonObject told)) {
+            if (body == null || !(PlainJson.object(body).getValue("hints") instanceof JsonObject told)) {
                 throw malformed();
             }
             Map<String, HybridTimestamp> hints = new TreeMap<>();

@@ -1,10 +1,10 @@
 package io.kvorum.protocol;
 
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.WholeNumber;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
@@ -44,10 +44,10 @@ public final class PingCodec {
             return OptionalLong.of(plain);
         }
         try {
-            return new JsonObject(bodyOrNull).getValue(CLOCK) instanceof Number millis
+            return PlainJson.object(bodyOrNull).getValue(CLOCK) instanceof Number millis
                     ? OptionalLong.of(millis.longValue())
                     : OptionalLong.empty();
-        } catch (DecodeException | ClassCastException e) {
+        } catch (DecodeException e) {
             throw MalformedRecordException.content("The response to a ping is not a JSON object");
         }
     }

@@ -11,6 +11,7 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.VotingStatus;
 import io.kvorum.json.JsonBytes;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -266,8 +267,8 @@ public final class StatusCodec {
 
     private static JsonObject object(Buffer body) throws MalformedRecordException {
         try {
-            return new JsonObject(body);
-        } catch (DecodeException | ClassCastException e) {
+            return PlainJson.object(body);
+        } catch (DecodeException e) {
             throw MalformedRecordException.content("the status is not a JSON object");
         }
     }

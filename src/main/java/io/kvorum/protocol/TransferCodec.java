@@ -16,11 +16,11 @@ import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.replication.transfer.TransferScan;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordCodec;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -114,7 +114,7 @@ public final class TransferCodec {
         } else if (request.scan().afterKey() != null) {
             json.put("after", request.scan().afterKey());
         }
-        return json.encode().getBytes(StandardCharsets.UTF_8);
+        return PlainJson.encode(json).getBytes();
     }
 
     /**
@@ -191,7 +191,7 @@ public final class TransferCodec {
                         .put("records", slice.total())
                         .put("state", state.wireName())
                 : new JsonObject().put("next", slice.cursor());
-        parts.add((last.encode() + "\n").getBytes(StandardCharsets.UTF_8));
+        parts.add(PlainJson.encode(last).appendString("\n").getBytes());
         return parts;
     }
 
@@ -201,7 +201,7 @@ public final class TransferCodec {
                 .put("records", offer.records())
                 .put("state", offer.state().wireName())
                 .put("inKeyOrder", offer.inKeyOrder());
-        return List.of((line.encode() + "\n").getBytes(StandardCharsets.UTF_8));
+        return List.of(PlainJson.encode(line).appendString("\n").getBytes());
     }
 
     /**

@@ -2,39 +2,45 @@ package io.kvorum.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kvorum.cli.Main;
 import io.kvorum.testing.Java;
-import io.vertx.core.json.jackson.DatabindCodec;
-import java.io.BufferedReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Needs a JVM of its own, because that of the tests has loaded everything. */
 class JsonLoadingTest {
     @Test
-    void a_node_has_loaded_the_json_mapper_when_it_says_that_it_is_ready(@TempDir Path directory) throws Exception {
+    void a_node_starts_answers_and_stops_without_the_object_mapper(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve("node.json"), "{\"http\": {\"host\": \"127.0.0.1\", \"port\": 0}}");
+        Path output = directory.resolve("output");
         List<String> command = Java.shortLived(
                 "-Xlog:class+load",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName(),
                 "server",
-                "--addr",
-                "127.0.0.1:0",
+                "--stop-when-ready",
+                "--conf",
+                directory.resolve("node.json").toString(),
                 "--data-dir",
-                directory.toString());
-        Process node = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (BufferedReader output = node.inputReader(StandardCharsets.UTF_8)) {
-            String loaded = DatabindCodec.class.getName() + " ";
-            String ready = " is ready at ";
+                directory.resolve("data").toString());
+        Process node = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(node.waitFor(2, TimeUnit.MINUTES)).isTrue();
 
-            assertThat(output.lines()
-                            .filter(line -> line.contains(loaded) || line.contains(ready))
-                            .findFirst())
-                    .hasValueSatisfying(first -> assertThat(first).contains(loaded));
+            assertThat(node.exitValue()).isZero();
+            assertThat(Files.readAllLines(output))
+                    .anyMatch(line -> line.contains(NodeWiring.class.getName() + " "))
+                    .filteredOn(line -> line.contains(ObjectMapper.class.getName() + " "))
+                    .isEmpty();
         } finally {
             node.destroyForcibly().waitFor();
         }

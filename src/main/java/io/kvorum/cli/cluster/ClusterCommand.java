@@ -7,6 +7,7 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
 import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.RawClient;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.text.ListFormat;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -53,7 +54,7 @@ public final class ClusterCommand {
         }
 
         void show(JsonObject answer, Table table) {
-            console().println(output.json() ? answer.encodePrettily() : table.toString());
+            console().println(output.json() ? PlainJson.encodePrettily(answer) : table.toString());
         }
     }
 

@@ -9,6 +9,7 @@ import io.kvorum.client.RawClient;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ public final class HealthCommand extends ClientCommand {
     protected void execute() {
         JsonObject health = askRaw(
                 client -> readyOnly ? client.ready() : client.health().recover(failure -> probe(client, failure)));
-        console().println(output.json() ? health.encodePrettily() : lines(health));
+        console().println(output.json() ? PlainJson.encodePrettily(health) : lines(health));
         if (!health.getBoolean("ready", false)) {
             throw new CliException(
                     Exit.UNAVAILABLE,

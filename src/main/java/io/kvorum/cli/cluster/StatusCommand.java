@@ -10,6 +10,7 @@ import io.kvorum.cli.terminal.Table;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,7 +54,7 @@ public final class StatusCommand extends ClientCommand {
     @Override
     protected void execute() {
         JsonObject status = ask();
-        console().println(output.json() ? status.encodePrettily() : table(status) + notes(status));
+        console().println(output.json() ? PlainJson.encodePrettily(status) : table(status) + notes(status));
     }
 
     private static String notes(JsonObject status) {

@@ -17,12 +17,12 @@ import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.HeapGuard;
 import io.kvorum.runtime.JvmWarnings;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
 import io.vertx.core.transport.Transport;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -87,14 +87,12 @@ public final class NodeLauncher implements ServerLauncher {
 
     static void logStart(LoadedConfig loaded) {
         LOG.info("Starting Kvorum {} on Java {}", BuildVersion.read(), Runtime.version());
-        // Not encode(): that gets the whole of Jackson's databind ready, which a start can do later and meanwhile.
-        JacksonCodec codec = new JacksonCodec();
         JsonObject changed = loaded.changedSettings();
-        LOG.info("Non-default settings: {}", changed.isEmpty() ? "none" : codec.toString(changed));
+        LOG.info("Non-default settings: {}", changed.isEmpty() ? "none" : PlainJson.encode(changed));
         if (LOG.isDebugEnabled()) {
             LOG.debug(
                     "Effective configuration: {}",
-                    codec.toString(loaded.config().toJson()));
+                    PlainJson.encode(loaded.config().toJson()));
         }
         // No warning, because the layers are there to override each other.
         loaded.overridden().forEach(value -> LOG.info("{}", value));

@@ -13,6 +13,7 @@ import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestField.Place;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.ValueJson;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.runtime.VertxNetty;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
@@ -70,7 +71,7 @@ public final class HttpRequests {
         Buffer body = null;
         if (envelope != null) {
             headers.put("Content-Type", JSON);
-            body = value == null ? envelope.toBuffer() : around(value, envelope);
+            body = value == null ? PlainJson.encode(envelope) : around(value, envelope);
         } else if (value != null) {
             headers.put("Content-Type", Requests.contentType(value));
             body = Buffer.buffer(value.bytes());

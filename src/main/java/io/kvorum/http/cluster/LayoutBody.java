@@ -8,8 +8,8 @@ import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.moves.LayoutRequest;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ final class LayoutBody {
 
     private static List<String> members(JsonFields fields) {
         byte[] document = fields.document("members");
-        Object found = document == null ? fields.text("members") : Json.decodeValue(Buffer.buffer(document));
+        Object found = document == null ? fields.text("members") : PlainJson.value(Buffer.buffer(document));
         if (found == null) {
             return null;
         }

@@ -13,8 +13,8 @@ import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
 import io.kvorum.replication.task.TaskKind;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.Json;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -75,7 +75,7 @@ final class TaskBody {
 
     private static Double done(JsonFields fields) {
         byte[] document = fields.document("done");
-        Object found = document == null ? fields.text("done") : Json.decodeValue(Buffer.buffer(document));
+        Object found = document == null ? fields.text("done") : PlainJson.value(Buffer.buffer(document));
         if (found == null) {
             return null;
         }

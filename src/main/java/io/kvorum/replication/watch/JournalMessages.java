@@ -6,10 +6,7 @@ import io.kvorum.version.RecordDigest;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * The messages between a node that serves watches and a member's journal. The records' components also define their
- * wire format.
- */
+/** The messages between a node that serves watches and a member's journal. */
 public final class JournalMessages {
     private JournalMessages() {}
 
