@@ -183,6 +183,11 @@ public final class HttpApi {
         return watches.stop();
     }
 
+    /** Whether a write with the usual timeout would be refused now, because the loop has stalled. Callable from any thread. */
+    public boolean isCatchingUp() {
+        return exchanges.pauses().isCatchingUp();
+    }
+
     /** Whether clients are using this API right now. */
     public boolean isBusy() {
         return exchanges.isBusy();

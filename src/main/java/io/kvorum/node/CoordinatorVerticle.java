@@ -5,6 +5,7 @@ import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.StartingState;
+import io.kvorum.cluster.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;
@@ -19,6 +20,7 @@ import io.kvorum.node.meters.TransferMeters;
 import io.kvorum.node.settings.ReloadedSettings;
 import io.kvorum.node.startup.Discovery;
 import io.kvorum.node.startup.PeerStartupWait;
+import io.kvorum.node.startup.ReadinessWait;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.node.state.StartingFiles;
 import io.kvorum.node.state.StoredState;
@@ -33,6 +35,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
@@ -63,6 +66,7 @@ final class CoordinatorVerticle extends VerticleBase {
     private Bus.Registration requests;
     private Bus.Registration clusterHandlers;
     private KvBusRoutes routes;
+    private ReadinessWait readiness;
     private boolean stopping;
 
     /**
@@ -113,18 +117,26 @@ final class CoordinatorVerticle extends VerticleBase {
      * Finds the node's cluster, and then accepts client requests.
      *
      * @param failed called if startup fails after the returned future has already completed
+     * @param isCatchingUp whether the HTTP servers refuse writes after a stall
      * @return completes when the node accepts requests, or earlier if it is waiting for nodes that may start only once
      *     it reports ready
      */
-    Future<Void> open(Consumer<Throwable> failed) {
+    Future<Void> open(Consumer<Throwable> failed, BooleanSupplier isCatchingUp) {
         Promise<Void> ready = Promise.promise();
         context.runOnContext(now -> {
-            discovery.unhurried().onSuccess(waits -> ready.tryComplete());
+            readiness = new ReadinessWait(
+                    ports.scheduler(),
+                    ports.clock(),
+                    shared.timers().readinessWaitMillis(),
+                    this::isMeetingPeers,
+                    isCatchingUp);
+            discovery.unhurried().compose(waits -> readiness.run()).onSuccess(waited -> ready.tryComplete());
             discovery
                     .run()
                     .compose(start -> vertx.executeBlocking(() -> StartingFiles.read(stored, start, config)))
                     .compose(this::begin)
-                    .onSuccess(begun -> ready.tryComplete())
+                    .compose(begun -> readiness.run())
+                    .onSuccess(waited -> ready.tryComplete())
                     .onFailure(failure -> {
                         if (!ready.tryFail(failure) && !stopping) {
                             failed.accept(failure);
@@ -132,6 +144,24 @@ final class CoordinatorVerticle extends VerticleBase {
                     });
         });
         return ready.future();
+    }
+
+    /** A node never waits for peers that discovery has missed, because they may stay down. */
+    private boolean isMeetingPeers() {
+        if (service == null) {
+            return discovery.isPromising();
+        }
+        boolean hasMadeContact = service.members().startup().hasMadeContact();
+        if (discovery.isAmongFounders(view.topology())) {
+            return !hasMadeContact || !service.peers().allAnswer() || awaitsFirstVoters();
+        }
+        return !hasMadeContact && discovery.hasReachedAll();
+    }
+
+    /** A new cluster takes no conditional write until it has agreed on its voters. */
+    private boolean awaitsFirstVoters() {
+        VotingStatus voting = service.paxos().voters().status();
+        return voting != null && voting.list() == null && voting.state().equals(VotingStatus.CHANGING);
     }
 
     private Future<Void> begin(StartingState starting) {
@@ -204,7 +234,12 @@ final class CoordinatorVerticle extends VerticleBase {
     /** Stops discovery, which fails a start in progress. Callable from any thread. */
     void giveUp() {
         if (discovery != null) {
-            context.runOnContext(now -> discovery.stop());
+            context.runOnContext(now -> {
+                discovery.stop();
+                if (readiness != null) {
+                    readiness.stop();
+                }
+            });
         }
     }
 

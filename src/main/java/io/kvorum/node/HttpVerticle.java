@@ -157,6 +157,11 @@ final class HttpVerticle extends VerticleBase {
         });
     }
 
+    /** Callable from any thread after deployment. */
+    boolean isCatchingUp() {
+        return api != null && api.isCatchingUp();
+    }
+
     int actualPort() {
         return actualPort;
     }

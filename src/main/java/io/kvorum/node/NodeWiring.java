@@ -53,8 +53,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,6 +107,7 @@ final class NodeWiring {
     private final ReloadedSettings reloaded;
     private final RequestMemory memory;
     private final Promise<Void> failed = Promise.promise();
+    private final List<HttpVerticle> httpVerticles = new ArrayList<>();
     private final List<String> servers = new ArrayList<>();
     private final Deque<String> deployed = new ArrayDeque<>();
     private final PrometheusMeterRegistry registry;
@@ -118,7 +117,6 @@ final class NodeWiring {
     private RocksTables tables;
     private DiskMeters diskMeters;
     private volatile ServerLoad load;
-    private HttpVerticle http;
     private LoopPorts.Shared shared;
     private List<FrontVerticle> fronts;
     private volatile CoordinatorVerticle coordinator;
@@ -185,7 +183,6 @@ final class NodeWiring {
         fronts = loops.fronts().stream()
                 .map(number -> new FrontVerticle(number, shared, view, replicationMeters))
                 .toList();
-        Future<?> jsonLoaded = vertx.executeBlocking(NodeWiring::loadJsonMapper, false);
         return vertx.<Void>executeBlocking(this::watchFiles)
                 .compose(read -> vertx.<Void>executeBlocking(() -> openDisk(directory)))
                 .compose(opened -> listen())
@@ -211,17 +208,12 @@ final class NodeWiring {
                 .compose(this::deploy)
                 .compose(deployed -> deploy(new SnapshotVerticle(
                         config.node().id(), config.snapshot().intervalSeconds() * 1_000L, storageMeters)))
-                .compose(deployed -> jsonLoaded)
-                .compose(loaded -> coordinator.open(this::loseCluster))
+                .compose(deployed -> coordinator.open(this::loseCluster, this::isCatchingUp))
                 .onSuccess(ready -> becomeReady());
     }
 
-    /**
-     * The first use of Vert.x's JSON loads hundreds of classes, which takes seconds on a fraction of a core. On an event loop, that would
-     * make the node miss its peers' calls and refuse the writes that waited.
-     */
-    private static JsonObject loadJsonMapper() {
-        return new JsonObject(JsonObject.of("list", JsonArray.of(1L, "text")).toBuffer());
+    private boolean isCatchingUp() {
+        return httpVerticles.stream().anyMatch(HttpVerticle::isCatchingUp);
     }
 
     private void becomeReady() {
@@ -252,7 +244,7 @@ final class NodeWiring {
     private Future<Void> listen() {
         Future<SocketAddress> address = HttpVerticle.addressOf(vertx, config.http());
         return inOrder(loops.ofHttp(), loop -> {
-            http = new HttpVerticle(
+            HttpVerticle http = new HttpVerticle(
                     loop,
                     address,
                     conflicts::config,
@@ -265,6 +257,7 @@ final class NodeWiring {
                     load,
                     access,
                     certificates);
+            httpVerticles.add(http);
             return deploy(http, loop, servers::add);
         });
     }
@@ -454,7 +447,7 @@ final class NodeWiring {
     }
 
     int port() {
-        return http.actualPort();
+        return httpVerticles.get(0).actualPort();
     }
 
     Topology topology() {

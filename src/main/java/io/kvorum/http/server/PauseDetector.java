@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A heartbeat that detects when an event loop has been paused. A socket does not report how long a request has waited
  * in it, so every request that is read before the loop has caught up may be as old as the pause. A loop that is merely
- * busy still runs its heartbeat. Used on that loop, except for {@link #hasDelayed}.
+ * busy still runs its heartbeat. Used on that loop, except where noted.
  */
 public final class PauseDetector {
     private static final Logger LOG = LoggerFactory.getLogger("kvorum.health");
@@ -52,6 +52,11 @@ public final class PauseDetector {
             return true;
         }
         return seen.pauseMillis() >= limit && (seen.isCatchingUp() || readNanos - seen.caughtUpNanos() < 0);
+    }
+
+    /** Whether a request with the usual timeout would count as delayed if it were read now. Callable from any thread. */
+    public boolean isCatchingUp() {
+        return hasDelayed(clock.nanoTime(), usualTimeoutMillis);
     }
 
     private void beat() {

@@ -34,4 +34,9 @@ public record NodeTimers(
             long applicationStopMillis) {
         this(tickMillis, farewellMillis, peerStartupWaitMillis, warmUpMillis, applicationStopMillis, new SystemClock());
     }
+
+    /** How long an idle node may delay its readiness; see {@code ReadinessWait}. */
+    public long readinessWaitMillis() {
+        return 5 * peerStartupWaitMillis;
+    }
 }

@@ -57,6 +57,7 @@ public final class Discovery {
     /** Keeps a reason that changes with every probe round from flooding the log. */
     private static final long CHANGE_REPORT_MILLIS = 2_000;
 
+    private static final int COLD_ROUNDS = 3;
     private static final long FOUNDERS_LOOK_MILLIS = 200;
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 2_000;
@@ -73,6 +74,7 @@ public final class Discovery {
     private final Promise<BootstrapDecision.Start> found = Promise.promise();
     private final Promise<Void> unhurried = Promise.promise();
     private boolean stopped;
+    private List<ProbeResult> lastSeen = List.of();
     private int rounds;
     private int asked;
     private long twinNanos;
@@ -190,6 +192,28 @@ public final class Discovery {
         return unhurried.future().isComplete() && !stopped && fruitlessLookNanos - sinceNanos < 0;
     }
 
+    /** Whether every node in the last probe round responded. */
+    public boolean hasReachedAll() {
+        return lastSeen.stream().allMatch(one -> one.node() != null);
+    }
+
+    /** Whether this node is new, the members are its configured peers, and the last probe round found them running, if slowly. */
+    public boolean isAmongFounders(Topology topology) {
+        return decision.stored() == null
+                && topology.memberIds().equals(decision.founders().memberIds())
+                && !saw(ProbeResult.State.NOBODY)
+                && !saw(ProbeResult.State.UNREACHABLE);
+    }
+
+    /** Whether the cluster has been found, or may have been missed only because the first probes ran cold code and timed out. */
+    public boolean isPromising() {
+        return found.future().succeeded() || (rounds <= COLD_ROUNDS && !saw(ProbeResult.State.NOBODY));
+    }
+
+    private boolean saw(ProbeResult.State state) {
+        return lastSeen.stream().anyMatch(one -> one.state() == state);
+    }
+
     private void look() {
         lookNanos = clock.nanoTime();
         look(new LinkedHashSet<>(), new ArrayList<>());
@@ -219,6 +243,7 @@ public final class Discovery {
             return;
         }
         rounds++;
+        lastSeen = seen;
         BootstrapDecision.Step step = decision.next(seen, millisSince(begunNanos) < patienceMillis(seen));
         twinSeen &= step instanceof BootstrapDecision.Twin;
         if (step instanceof BootstrapDecision.Start start) {

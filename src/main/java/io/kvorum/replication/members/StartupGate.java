@@ -62,6 +62,11 @@ public final class StartupGate {
         return !open && !shut;
     }
 
+    /** Whether the pings that follow {@link #open} have ended. */
+    public boolean hasMadeContact() {
+        return open && contact.isComplete();
+    }
+
     /** Whether writes no longer need to wait for {@link #acquainted}. Callable from any thread. */
     public boolean isOver() {
         return over;

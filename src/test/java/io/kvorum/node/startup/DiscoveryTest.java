@@ -228,4 +228,31 @@ class DiscoveryTest {
                     .contains("too old to state theirs", "set conflicts"));
         }
     }
+
+    private Discovery runningFounder() {
+        Discovery discovery = discovery(new BootstrapDecision(SELF, INCARNATION, 2, null, List.of(NODE1), null));
+        world.put(SELF.address(), call -> Future.failedFuture(new TimeoutException("cold")));
+        discovery.run();
+        return discovery;
+    }
+
+    @Test
+    void a_peer_that_is_not_running_does_not_delay_readiness() {
+        Discovery discovery = runningFounder();
+
+        assertThat(discovery.isPromising()).isFalse();
+        assertThat(discovery.hasReachedAll()).isFalse();
+        assertThat(discovery.isAmongFounders(ONE.join(SELF))).isFalse();
+    }
+
+    @Test
+    void a_slow_peer_delays_readiness_only_for_the_first_probes() {
+        world.put(NODE1.address(), call -> Future.failedFuture(new TimeoutException("cold")));
+        Discovery discovery = runningFounder();
+
+        assertThat(discovery.isPromising()).isTrue();
+        assertThat(discovery.isAmongFounders(ONE.join(SELF))).isTrue();
+        time.advance(1_000);
+        assertThat(discovery.isPromising()).isFalse();
+    }
 }
