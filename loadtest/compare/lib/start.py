@@ -25,7 +25,7 @@ class Plain(Kvorum):
             self.await_answer(server, lambda log=server.log: b" is ready at " in log.read_bytes())
 
     def version(self) -> str:
-        return str(self.servers[0].log.read_text().partition("Starting Kvorum ")[2].split()[0])
+        return "not asked"
 
 
 class Plain1(Plain, Kvorum1):
