@@ -362,6 +362,11 @@ public final class RawClient {
                 answer -> PlainJson.object(Buffer.buffer(textWith("ready", answer))));
     }
 
+    /** Succeeds if the node has its data and its peers reach it, so that a rolling restart may go on. */
+    public Future<JsonObject> serving() {
+        return get("/health/serving");
+    }
+
     /** Returns the node's metrics in the Prometheus text format. */
     public Future<String> metrics() {
         return get("/metrics", "text/plain", answer -> answer.body().toString());

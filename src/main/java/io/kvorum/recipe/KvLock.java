@@ -22,20 +22,24 @@ public final class KvLock implements Lock, Unlockable {
 
     private final Confinement confinement;
     private final String name;
-    private final Lease lease;
+    private final LockHandle lease;
     private final Consumer<Future<Void>> finishBeforeClose;
     private volatile boolean released;
 
     /** @param finishBeforeClose is given each release for which the caller cannot wait */
-    KvLock(Confinement confinement, String name, Lease lease, Consumer<Future<Void>> finishBeforeClose) {
+    KvLock(Confinement confinement, String name, LockHandle lease, Consumer<Future<Void>> finishBeforeClose) {
         this.confinement = confinement;
         this.name = name;
         this.lease = lease;
         this.finishBeforeClose = finishBeforeClose;
+    }
+
+    static KvLock of(Confinement confinement, String name, Lease lease, Consumer<Future<Void>> finishBeforeClose) {
         // Code that knows only the interface of Vert.x cannot ask. A lease that is not renewed is meant to run out.
         if (lease.isRenewed()) {
             lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost. {}", Json.encode(name), reason));
         }
+        return new KvLock(confinement, name, lease, finishBeforeClose);
     }
 
     /**

@@ -118,7 +118,12 @@ public final class KvSharedData implements SharedData {
         Objects.requireNonNull(options, "options");
         return confinement.run(() -> queues.lock(client, name)
                 .take(options)
-                .map(lease -> new KvLock(confinement, name, lease, finishBeforeClose)));
+                .map(lease -> KvLock.of(confinement, name, lease, finishBeforeClose)));
+    }
+
+    /** Presents a lock of the Vert.x cluster manager as a {@link KvLock}. This method is not intended for applications. */
+    public KvLock wrap(String name, LockHandle handle) {
+        return new KvLock(confinement, name, handle, finishBeforeClose);
     }
 
     /** Returns an election whose leader is the holder of the lock with the given name. This does not contact a node. */

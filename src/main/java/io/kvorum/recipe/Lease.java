@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Renews a lock, and knows until when it is held. The time counts from when the last acknowledged write was <em>sent</em>, because no node
  * can have begun to count earlier. Only {@link #isHeld} and {@link #token} may be called outside the loop.
  */
-final class Lease {
+final class Lease implements LockHandle {
     /** A node's own default deadline. */
     private static final long LONGEST_REQUEST_MILLIS = 2000;
 
@@ -59,11 +59,13 @@ final class Lease {
         this.endNanos = etag == null ? sentNanos : sentNanos + terms.lease().toNanos();
     }
 
-    long token() {
+    @Override
+    public long token() {
         return token;
     }
 
-    synchronized boolean isHeld() {
+    @Override
+    public synchronized boolean isHeld() {
         return !over && loop.clock().nanoTime() - endNanos < 0;
     }
 
@@ -71,7 +73,8 @@ final class Lease {
         return terms.renew();
     }
 
-    Future<String> lost() {
+    @Override
+    public Future<String> lost() {
         return lost.future();
     }
 
@@ -99,7 +102,8 @@ final class Lease {
     }
 
     /** Renews now, with other times. Yields whether the lock is still held. */
-    synchronized Future<Boolean> extend(Duration length, Duration atLeast) {
+    @Override
+    public synchronized Future<Boolean> extend(Duration length, Duration atLeast) {
         terms = terms.lease(length).atLeast(atLeast);
         if (!isHeld()) {
             return Future.succeededFuture(false);
@@ -207,7 +211,8 @@ final class Lease {
         runsOut = true;
     }
 
-    Future<Void> release() {
+    @Override
+    public Future<Void> release() {
         end();
         return Future.succeededFuture()
                 .compose(now -> etag == null ? key.free() : Retries.of(() -> key.release(etag, this::kept)))
@@ -215,7 +220,8 @@ final class Lease {
     }
 
     /** Releases without regard to {@link LockOptions#atLeast()}. */
-    Future<Void> releaseNow() {
+    @Override
+    public Future<Void> releaseNow() {
         keptUntilNanos = loop.clock().nanoTime();
         return release();
     }

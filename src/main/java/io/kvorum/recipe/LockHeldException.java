@@ -7,7 +7,8 @@ package io.kvorum.recipe;
 public final class LockHeldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    LockHeldException(String name, String holder) {
+    /** Creates the exception for a lock and the description of its holder. */
+    public LockHeldException(String name, String holder) {
         this("The lock \"" + name + "\" is held by " + holder);
     }
 
