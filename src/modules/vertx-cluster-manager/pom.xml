@@ -24,7 +24,7 @@
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum</artifactId>
       <version>${project.version}</version>
-      <!-- Only a node and the command line need these, and an application chooses its own logger. -->
+      <!-- Only the command line needs these, and an application chooses its own logger. -->
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -36,14 +36,6 @@
         </exclusion>
         <exclusion>
           <groupId>de.siegmar</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.webjars.npm</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -116,6 +108,75 @@
 
   <build>
     <plugins>
+      <!-- For OlderVertxIT. Only .ci/cluster-manager runs these. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+        <executions>
+          <execution>
+            <id>vertx-5.0</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/vertx-5.0</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>info.picocli</groupId>
+                  <artifactId>picocli</artifactId>
+                  <version>${picocli.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-launcher-application</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core-logging</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-web</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-web-common</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-web-client</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-auth-common</artifactId>
+                  <version>5.0.10</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>vertx-4.5</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/vertx-4.5</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core</artifactId>
+                  <version>4.5.22</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -124,6 +185,8 @@
             <exclude>**/*$*</exclude>
             <!-- They need a running cluster, so .ci/cluster-manager runs them. -->
             <exclude>**/core/*</exclude>
+            <!-- It also runs these, which take too long for every build. -->
+            <exclude>**/slow/*</exclude>
           </excludes>
         </configuration>
       </plugin>

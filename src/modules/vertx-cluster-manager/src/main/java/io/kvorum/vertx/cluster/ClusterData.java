@@ -1,9 +1,9 @@
 package io.kvorum.vertx.cluster;
 
+import io.kvorum.client.KvClient;
 import io.kvorum.client.KvConnection;
-import io.kvorum.recipe.KvLock;
 import io.kvorum.recipe.KvSharedData;
-import io.kvorum.recipe.LockOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.AsyncMap;
@@ -11,29 +11,40 @@ import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Objects;
 
-/** The cluster's maps, counters and locks: those of {@link KvSharedData}, with the cluster's name before their own. Thread-safe. */
+/** The cluster's maps and counters: those of {@link KvSharedData}, with the cluster's name before their own. Thread-safe. */
 final class ClusterData {
     private final Vertx application;
     private final KvSharedData data;
     private final String prefix;
-    private final LockOptions lockOptions;
 
-    /** The locks to release when the member leaves, and some that have been released already. */
-    private final Set<KvLock> locks = new HashSet<>();
-
-    private int pruneAt;
-    private boolean isClosed;
-
-    ClusterData(Vertx application, KvConnection connection, Settings settings) {
+    ClusterData(Vertx application, KvConnection connection, Settings settings, Context loop, Throttle throttle) {
         this.application = application;
-        this.data = KvSharedData.create(connection).allowedClasses(settings.allowedClasses());
+        this.data = KvSharedData.create(connection.vertx(), throttled(connection.client(), loop, throttle))
+                .allowedClasses(settings.allowedClasses());
         this.prefix = settings.clusterName() + "/";
-        this.lockOptions = LockOptions.DEFAULT.lease(settings.lockLease());
+    }
+
+    /** Below the maps, which must check and copy a value when they are called. They use only methods that return a future. */
+    private static KvClient throttled(KvClient client, Context loop, Throttle throttle) {
+        return proxy(KvClient.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "hashCode", "toString" -> method.invoke(client);
+            default ->
+                Future.future(result -> loop.runOnContext(now ->
+                        throttle.run(() -> send(client, method, arguments)).onComplete(result)));
+        });
+    }
+
+    private static Future<Object> send(KvClient client, Method method, Object[] arguments) {
+        try {
+            return ((Future<?>) method.invoke(client, arguments)).map(Object.class::cast);
+        } catch (ReflectiveOperationException e) {
+            return Future.failedFuture(Objects.requireNonNullElse(e.getCause(), e));
+        }
     }
 
     /** A map whose futures complete on the connection's event loop. */
@@ -50,28 +61,9 @@ final class ClusterData {
         return data.getCounter(prefix + name).map(counter -> forApplication(Counter.class, counter));
     }
 
-    Future<Lock> lock(String name, long timeoutMillis) {
-        return data.lock(prefix + name, lockOptions.maxWait(Duration.ofMillis(timeoutMillis)))
-                .map(this::remember);
-    }
-
-    private synchronized Lock remember(KvLock lock) {
-        if (isClosed) {
-            lock.release();
-            throw new IllegalStateException("This member has left the cluster");
-        }
-        if (locks.size() >= pruneAt) {
-            locks.removeIf(earlier -> !earlier.isHeld());
-            pruneAt = 2 * locks.size();
-        }
-        locks.add(lock);
-        return lock;
-    }
-
-    /** Releases the locks that are still held. Closing the connection waits for that. */
-    synchronized void close() {
-        isClosed = true;
-        locks.stream().filter(KvLock::isHeld).forEach(KvLock::release);
+    /** The connection has one event loop, so the result calls the lock on the member's. */
+    Lock wrap(String name, HeldLock lock) {
+        return data.wrap(prefix + name, lock);
     }
 
     /** Makes every future of an interface complete on its caller's context, instead of the event loop that sends the heartbeats. */
@@ -86,6 +78,10 @@ final class ClusterData {
                 throw e.getCause();
             }
         };
+        return proxy(type, handler);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -11,10 +11,12 @@ import java.util.List;
  * @param sequence grows with each write
  * @param info where its event bus listens, or null until it does
  * @param revisions for each of its segments, a revision that the store has acknowledged
+ * @param timeoutMillis its member timeout, or 0 for a member of 0.6.0
+ * @param closing the members that it knows to be closing, which may include itself
  */
-record Heartbeat(long sequence, NodeInfo info, List<Long> revisions) {
+record Heartbeat(long sequence, NodeInfo info, List<Long> revisions, long timeoutMillis, List<String> closing) {
     static final String PREFIX = MemberList.KEY + "/";
-    static final Heartbeat NONE = new Heartbeat(0, null, List.of());
+    static final Heartbeat NONE = new Heartbeat(0, null, List.of(), 0, List.of());
 
     static Heartbeat fromJson(JsonObject json) {
         if (json == null) {
@@ -26,11 +28,18 @@ record Heartbeat(long sequence, NodeInfo info, List<Long> revisions) {
         List<Long> revisions = json.getJsonArray("revisions").stream()
                 .map(revision -> ((Number) revision).longValue())
                 .toList();
-        return new Heartbeat(json.getLong("sequence"), info, revisions);
+        List<String> closing = json.getJsonArray("closing", new JsonArray()).stream()
+                .map(String.class::cast)
+                .toList();
+        return new Heartbeat(json.getLong("sequence"), info, revisions, json.getLong("timeoutMs", 0L), closing);
     }
 
     JsonObject toJson() {
-        JsonObject json = JsonObject.of("sequence", sequence, "revisions", new JsonArray(revisions));
+        JsonObject json =
+                JsonObject.of("sequence", sequence, "revisions", new JsonArray(revisions), "timeoutMs", timeoutMillis);
+        if (!closing.isEmpty()) {
+            json.put("closing", new JsonArray(closing));
+        }
         return info == null
                 ? json
                 : json.put("host", info.host()).put("port", info.port()).put("metadata", info.metadata());

@@ -1,16 +1,23 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.client.ConditionFailedException;
+import io.kvorum.client.ConflictException;
 import io.kvorum.client.DeleteOptions;
 import io.kvorum.client.GetOptions;
+import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.RejectedException;
+import io.kvorum.client.UnavailableException;
+import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
+import io.kvorum.client.WatchStream;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -24,6 +31,7 @@ final class KvStore implements Store {
 
     private final KvClient client;
     private final String root;
+    private final String lockRoot;
 
     /** Of each key's last put. With its context, the next put wins even at a node whose clock is behind. */
     private final Map<String, String> contexts = new HashMap<>();
@@ -31,6 +39,7 @@ final class KvStore implements Store {
     KvStore(KvClient client, String clusterName) {
         this.client = client;
         this.root = "vertx/" + clusterName + "/";
+        this.lockRoot = LOCK_PREFIX + clusterName + "/";
     }
 
     String root() {
@@ -48,8 +57,19 @@ final class KvStore implements Store {
     }
 
     private Future<Read> get(String key, GetOptions options) {
-        return client.get(root + key, options)
-                .map(read -> read.found() ? new Read(read.json(), read.etag()) : new Read(null, null));
+        return client.get(path(key), options)
+                .map(read -> read.found() ? new Read(document(read), read.etag()) : Read.ABSENT);
+    }
+
+    private String path(String key) {
+        return key.startsWith(LOCK_PREFIX) ? lockRoot + key.substring(LOCK_PREFIX.length()) : root + key;
+    }
+
+    /** Anybody may have written a lock's key. */
+    private static JsonObject document(GetResult read) {
+        return read.value().isJson() && Json.decodeValue(read.text()) instanceof JsonObject document
+                ? document
+                : new JsonObject();
     }
 
     @Override
@@ -69,22 +89,36 @@ final class KvStore implements Store {
     }
 
     @Override
-    public Future<Boolean> compareAndSet(String key, String etag, JsonObject value) {
-        return client.put(
-                        root + key,
-                        Value.json(value.encode()),
-                        etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag))
-                .map(true)
-                .recover(failure -> failure instanceof ConditionFailedException
-                        ? Future.succeededFuture(false)
-                        : Future.failedFuture(failure));
+    public Future<Written> compareAndSet(String key, String etag, JsonObject value, Duration ttl) {
+        PutOptions condition = etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag);
+        return client.put(path(key), Value.json(value.encode()), ttl == null ? condition : condition.ttl(ttl))
+                .map(put -> new Written(put.etag(), packed(put.timestamp())))
+                .recover(failure -> ifOvertaken(failure, null));
+    }
+
+    /** The form in which every client makes a fencing token of a timestamp. */
+    private static long packed(String timestamp) {
+        String[] parts = timestamp.split("[^0-9]", 3);
+        return Long.parseLong(parts[0]) * 65_536 + Long.parseLong(parts[1]);
     }
 
     @Override
-    public void watch(String prefix, BiConsumer<String, JsonObject> listener) {
-        client.watch(WatchOptions.ofPrefix(root + prefix).state(true).values(true))
+    public Future<Boolean> compareAndDelete(String key, String etag) {
+        return client.remove(path(key), etag).map(true).recover(failure -> ifOvertaken(failure, false));
+    }
+
+    private static <T> Future<T> ifOvertaken(Throwable failure, T result) {
+        return failure instanceof ConditionFailedException
+                ? Future.succeededFuture(result)
+                : Future.failedFuture(failure);
+    }
+
+    @Override
+    public Runnable watch(String prefix, BiConsumer<String, JsonObject> listener) {
+        WatchStream watch = client.watch(
+                        WatchOptions.ofPrefix(root + prefix).state(true).values(true))
                 .exceptionHandler(lasting -> LOG.warn(
-                        "The watch of {} has ended, so changes now arrive only with each heartbeat. {}",
+                        "The watch of {} has ended, so changes now arrive only by polling. {}",
                         root + prefix,
                         lasting.getMessage()))
                 .handler(event -> {
@@ -95,10 +129,18 @@ final class KvStore implements Store {
                                 hasValue ? new JsonObject(event.entry().text()) : null);
                     }
                 });
+        return watch::close;
+    }
+
+    @Override
+    public boolean isTransient(Throwable failure) {
+        return failure instanceof UnavailableException || failure instanceof UnknownOutcomeException;
     }
 
     @Override
     public boolean isPermanent(Throwable failure) {
-        return failure instanceof RejectedException rejected && !rejected.retryable();
+        return (failure instanceof RejectedException rejected && !rejected.retryable())
+                || (failure instanceof ConflictException conflict
+                        && conflict.codeText().equals("needs_lww"));
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.runtime.VertxContexts;
+import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -18,12 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Clusters Vert.x instances through a Kvorum cluster, of which it is a client. Vert.x finds it on the class path, or
+ * Clusters Vert.x instances through a Kvorum cluster, of which it is a client and can run a node. Vert.x finds it on the class path, or
  * takes it from {@code Vertx.builder().withClusterManager}. Each instance serves one Vert.x instance, once.
  */
 public final class KvorumClusterManager implements ClusterManager {
@@ -31,29 +34,35 @@ public final class KvorumClusterManager implements ClusterManager {
     private final String id = UUID.randomUUID().toString();
     private final NodeEvents events = new NodeEvents();
     private final AtomicReference<Session> session = new AtomicReference<>();
-    private volatile RegistrationListener registrationListener = new RegistrationListener() {};
+    private volatile RegistrationListener registrationListener;
     private volatile Vertx vertx;
     private volatile Context context;
     private volatile Routing routing;
     private volatile Settings settings;
     private volatile NodeInfo nodeInfo;
+    private volatile EmbeddedNode node;
+
+    /** A field, because Vert.x refers to its close hooks only weakly. */
+    private volatile Closeable closeHook;
 
     /**
      * Creates a manager that reads its settings when it joins, from system properties such as
      * {@code vertx.kvorum.endpoints} and environment variables such as {@code VERTX_KVORUM_ENDPOINTS}.
      */
     public KvorumClusterManager() {
+        requireVertx5();
         // Every Vert.x instance calls this constructor, clustered or not.
         this.source = () -> Settings.of(null, Settings.collect(System.getenv(), System.getProperties()));
     }
 
     /**
      * Creates a manager with the given settings: those of {@link KvClientOptions#fromJson}, and {@code clusterName},
-     * {@code host}, {@code memberTimeoutMs}, {@code lockLeaseMs} and {@code allowedClasses}.
+     * {@code host}, {@code node}, {@code memberTimeoutMs}, {@code joinTimeoutMs}, {@code lockLeaseMs} and {@code allowedClasses}.
      *
      * @throws IllegalArgumentException if a setting is unknown or invalid
      */
     public KvorumClusterManager(JsonObject settings) {
+        requireVertx5();
         Settings checked = Settings.of(null, settings);
         this.source = () -> checked;
     }
@@ -65,8 +74,20 @@ public final class KvorumClusterManager implements ClusterManager {
      * @throws IllegalArgumentException if a setting is unknown or invalid
      */
     public KvorumClusterManager(KvClientOptions client, JsonObject settings) {
+        requireVertx5();
         Settings checked = Settings.of(Objects.requireNonNull(client, "client"), settings);
         this.source = () -> checked;
+    }
+
+    /** To get this far on Vert.x 4, the class must pass verification without loading any type that is new in Vert.x 5. */
+    private static void requireVertx5() {
+        try {
+            Class.forName("io.vertx.core.spi.cluster.RegistrationListener", false, Vertx.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "kvorum-vertx-cluster-manager requires Vert.x 5.0 or newer, but the class path has"
+                            + " an older vertx-core. Upgrade Vert.x, or remove the cluster manager");
+        }
     }
 
     @Override
@@ -81,17 +102,41 @@ public final class KvorumClusterManager implements ClusterManager {
 
     @Override
     public void join(Completable<Void> joined) {
-        routing = new Routing(context, registrationListener);
+        routing = new Routing(id, context, registrationListener);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         // The task starts an event loop of the application, which keeps the JVM alive if main() returns meanwhile.
-        context.runOnContext(now -> events.execute(() -> connect(joined)));
+        context.runOnContext(now -> events.execute(() -> connect(joined).onComplete(any -> ended.complete(null))));
+        if (isCalledByImpatientLauncher()) {
+            ended.join();
+        }
     }
 
-    private void connect(Completable<Void> joined) {
-        Future.succeededFuture()
+    /** Unless told otherwise, Vert.x's launcher exits two minutes after {@link #join} has returned. The store may come later. */
+    private static boolean isCalledByImpatientLauncher() {
+        return !Context.isOnVertxThread()
+                && System.getenv("VERTX_STARTUP_TIMEOUT_SECONDS") == null
+                && !System.getProperty("sun.java.command", "").contains("-startup-timeout")
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().startsWith("io.vertx.launcher.")));
+    }
+
+    private Future<Void> connect(Completable<Void> joined) {
+        return Future.succeededFuture()
                 .compose(now -> {
                     settings = source.get();
+                    if (settings.node() != null) {
+                        node = new EmbeddedNode(settings.node());
+                        settings = settings.withDefaultEndpoints(node.endpoints());
+                    }
                     session.set(new Session(id, settings, vertx, routing, events));
                     return session.get().join();
+                })
+                .compose(listed -> {
+                    closeHook =
+                            closed -> call(Member::beginClose).otherwiseEmpty().onComplete(onContext(closed));
+                    VertxContexts.addCloseHook(vertx, closeHook);
+                    return node == null ? Future.<Void>succeededFuture() : node.awaitServing(settings.client());
                 })
                 // Behind the events so far, so that getNodes() has the members.
                 .onComplete((ended, failure) ->
@@ -102,19 +147,33 @@ public final class KvorumClusterManager implements ClusterManager {
     public void leave(Completable<Void> left) {
         events.close();
         Session leaving = session.getAndSet(null);
-        if (leaving == null) {
+        EmbeddedNode stopping = node;
+        node = null;
+        if (leaving == null && stopping == null) {
             left.succeed();
             return;
         }
         // Not on a worker of the application, whose caller may be waiting on the only one.
         new Thread(
                         () -> Future.<Void>future(closed -> {
-                                    leaving.close();
+                                    close(leaving, stopping);
                                     closed.complete();
                                 })
                                 .onComplete(left),
                         "kvorum-cluster-manager-leave")
                 .start();
+    }
+
+    private static void close(Session leaving, EmbeddedNode stopping) {
+        try {
+            if (leaving != null) {
+                leaving.close();
+            }
+        } finally {
+            if (stopping != null) {
+                stopping.stop();
+            }
+        }
     }
 
     @Override
@@ -155,7 +214,7 @@ public final class KvorumClusterManager implements ClusterManager {
 
     @Override
     public void getNodeInfo(String nodeId, Completable<NodeInfo> result) {
-        call(member -> member.membership().nodeInfo(nodeId)).onComplete(onContext(result));
+        call(member -> member.nodeInfo(nodeId)).onComplete(onContext(result));
     }
 
     @Override
@@ -178,7 +237,10 @@ public final class KvorumClusterManager implements ClusterManager {
 
     @Override
     public void getRegistrations(String address, Completable<List<RegistrationInfo>> result) {
-        Completable<List<RegistrationInfo>> answer = routing.lookup(address, result);
+        routing.lookup(address, answer -> readRegistrations(address, answer), result);
+    }
+
+    private void readRegistrations(String address, Completable<List<RegistrationInfo>> answer) {
         // Answered from the member's event loop, so that no later update can overtake the answer.
         call(member -> member.subscriptions(address).andThen(found -> answer.succeed(found.result())))
                 .onFailure(answer::fail);
@@ -191,7 +253,12 @@ public final class KvorumClusterManager implements ClusterManager {
 
     @Override
     public <K, V> Map<K, V> getSyncMap(String name) {
-        return active().await().syncMap(name);
+        // Not by await(), which Vert.x 5.0 refuses on a worker.
+        Session current = session.get();
+        if (current == null) {
+            throw notAMember();
+        }
+        return current.syncMap(name);
     }
 
     @Override
@@ -202,14 +269,16 @@ public final class KvorumClusterManager implements ClusterManager {
     /** The lock is a {@link io.kvorum.recipe.KvLock}, which has a fencing token and can tell whether it is still held. */
     @Override
     public void getLockWithTimeout(String name, long timeout, Completable<Lock> result) {
-        active().compose(own -> own.data().lock(name, timeout)).onComplete(result);
+        active().compose(own -> own.lock(name, timeout)).onComplete(result);
     }
 
     private Future<Session> active() {
         Session current = session.get();
-        return current != null
-                ? Future.succeededFuture(current)
-                : Future.failedFuture(new IllegalStateException("This Vert.x instance is not a member of the cluster"));
+        return current != null ? Future.succeededFuture(current) : Future.failedFuture(notAMember());
+    }
+
+    private static IllegalStateException notAMember() {
+        return new IllegalStateException("This Vert.x instance is not a member of the cluster");
     }
 
     private <T> Future<T> call(Function<Member, Future<T>> work) {

@@ -6,9 +6,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** What the event bus asks of one member. It knows the world only through its ports, and is confined to one event loop. */
@@ -16,39 +14,67 @@ final class Member {
     /** How long a message may wait for the store before it goes to the consumers that are known. */
     private static final long LOOKUP_MILLIS = 1_000;
 
-    /** With none known, the message would be lost, so it waits longer. */
-    private static final long MAX_LOOKUP_MILLIS = 20_000;
+    /** With none known, the message would be lost, so it waits longer. {@link Routing} then asks once more. */
+    private static final long MAX_LOOKUP_MILLIS = 10_000;
 
-    private static final long NO_HANDLERS_MILLIS = 2_000;
-    private static final int MAX_WITHOUT_HANDLERS = 10_000;
+    private static final long RETRY_MILLIS = 500;
 
     private final Scheduler scheduler;
     private final Publisher publisher;
     private final SubscriptionIndex index;
     private final Membership membership;
-
-    /** Vert.x does not remember addresses that have no consumer, so each message to one would read the store. */
-    private final Set<String> withoutHandlers = new HashSet<>();
+    private final Recipients recipients;
+    private final BestEffort shutdown;
+    private boolean isClosing;
 
     Member(
             String id,
             long memberTimeoutMillis,
             Store store,
             Scheduler scheduler,
+            Network network,
             RegistrationListener registrations,
             Consumer<MemberList.Change> changes) {
         this.scheduler = scheduler;
-        this.publisher = new Publisher(id, store, scheduler);
+        this.publisher = new Publisher(id, memberTimeoutMillis, store, scheduler);
         this.index = new SubscriptionIndex(registrations, scheduler);
-        this.membership = new Membership(id, memberTimeoutMillis, store, scheduler, publisher, index, changes);
+        this.recipients = new Recipients(id, publisher, index, scheduler, network);
+        this.shutdown = new BestEffort(scheduler);
+        this.membership =
+                new Membership(id, memberTimeoutMillis, store, scheduler, publisher, index, recipients, changes);
     }
 
     Membership membership() {
         return membership;
     }
 
+    Publisher publisher() {
+        return publisher;
+    }
+
     Future<Void> listenAt(NodeInfo info) {
-        return publisher.publish(info);
+        Future<Void> published = publisher.publish(info);
+        recipients.update();
+        return published.recover(cause -> membership.mayRetryStart(cause)
+                ? scheduler.after(RETRY_MILLIS).compose(due -> listenAt(info))
+                : Future.failedFuture(cause));
+    }
+
+    Future<NodeInfo> nodeInfo(String member) {
+        return membership.nodeInfo(member).onSuccess(info -> recipients.asked(member, info));
+    }
+
+    /** Turns messages away before Vert.x stops its verticles, whose consumers go before the other members can hear of it. */
+    Future<Void> beginClose() {
+        isClosing = true;
+        // The heartbeat finds out meanwhile whether the later steps can count on the store.
+        return Future.join(recipients.drain(), whileClosing(publisher.publish()))
+                .mapEmpty();
+    }
+
+    /** See {@link BestEffort#await}. */
+    Future<Boolean> whileClosing(Future<?> step) {
+        return shutdown.await(step);
     }
 
     /** After a failure of the store the subscription stays, and is published as soon as possible. */
@@ -64,21 +90,19 @@ final class Member {
     Future<Void> unsubscribe(String address, RegistrationInfo registration) {
         index.remove(address, registration);
         Future<Void> published = publisher.remove(new Subscription(address, registration.seq()));
+        if (isClosing) {
+            published = whileClosing(published).mapEmpty();
+        }
         return (membership.isStoreFailing() ? Future.<Void>succeededFuture() : published.otherwiseEmpty())
                 .andThen(ended -> index.announce());
     }
 
     /** Reads the store first, so that the first message to an address finds a consumer whose registration has completed. */
     Future<List<RegistrationInfo>> subscriptions(String address) {
-        boolean skipsStore =
-                withoutHandlers.contains(address) || (membership.isStoreFailing() && index.contains(address));
+        boolean skipsStore = membership.isStoreFailing() && index.contains(address);
         return (skipsStore ? Future.<Void>succeededFuture() : catchUp(address)).map(now -> {
             index.announce();
-            List<RegistrationInfo> found = index.get(address);
-            if (found.isEmpty() && withoutHandlers.size() < MAX_WITHOUT_HANDLERS && withoutHandlers.add(address)) {
-                scheduler.after(NO_HANDLERS_MILLIS).onComplete(due -> withoutHandlers.remove(address));
-            }
-            return found;
+            return index.get(address);
         });
     }
 

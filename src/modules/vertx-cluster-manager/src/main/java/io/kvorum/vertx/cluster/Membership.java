@@ -3,6 +3,7 @@ package io.kvorum.vertx.cluster;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.VertxException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.HashMap;
@@ -21,7 +22,8 @@ final class Membership {
     /** Each lost attempt is another member's change. */
     private static final int MAX_ATTEMPTS = 100;
 
-    private static final int MAX_JOIN_ROUNDS = 6 * FailureDetector.ROUNDS;
+    /** Also with a long timeout, so that a member of 0.6.0 with the default one does not take this member for dead. */
+    private static final long MAX_HEARTBEAT_MILLIS = 2_000;
 
     private final String id;
     private final long heartbeatMillis;
@@ -31,7 +33,9 @@ final class Membership {
     private final SubscriptionIndex index;
     private final Consumer<MemberList.Change> listener;
     private final Coalescer refreshes = new Coalescer(this::read, this::pauseAfterRead);
-    private final FailureDetector detector = new FailureDetector();
+    private final FailureDetector detector;
+    private final Silences silences;
+    private final Recipients recipients;
     private final Map<String, Peer> peers = new HashMap<>();
     private final Promise<Void> joined = Promise.promise();
     private Supplier<Future<Void>> beforeFounding;
@@ -39,6 +43,7 @@ final class Membership {
     private String etag;
     private Future<Void> round = Future.succeededFuture();
     private Future<Void> admission = Future.succeededFuture();
+    private long joinDeadlineMillis;
     private int failedRounds;
     private boolean hasRead;
     private boolean hasSeenLife;
@@ -51,9 +56,13 @@ final class Membership {
             Scheduler scheduler,
             Publisher publisher,
             SubscriptionIndex index,
+            Recipients recipients,
             Consumer<MemberList.Change> listener) {
         this.id = id;
-        this.heartbeatMillis = memberTimeoutMillis / FailureDetector.ROUNDS;
+        this.heartbeatMillis = Math.min(MAX_HEARTBEAT_MILLIS, memberTimeoutMillis / FailureDetector.ROUNDS);
+        this.detector = new FailureDetector(heartbeatMillis, memberTimeoutMillis);
+        this.silences = new Silences(scheduler);
+        this.recipients = recipients;
         this.store = store;
         this.scheduler = scheduler;
         this.publisher = publisher;
@@ -62,16 +71,24 @@ final class Membership {
     }
 
     /** @param founding runs if no member is alive, before this one becomes the first */
-    Future<Void> join(Supplier<Future<Void>> founding) {
+    Future<Void> join(long timeoutMillis, Supplier<Future<Void>> founding) {
+        joinDeadlineMillis = scheduler.monotonicMillis() + timeoutMillis;
         beforeFounding = founding;
         store.watch(MemberList.KEY, this::changed);
         // The members answer a newcomer's heartbeat with their own. It must know their earlier ones to see that.
         refresh().onComplete(read -> tick());
-        scheduler
-                .after(MAX_JOIN_ROUNDS * heartbeatMillis)
-                .onSuccess(late -> joined.tryFail(
-                        "Some of the cluster's keys cannot be read or written. Check `kvorum cluster status`"));
         return joined.future().compose(listed -> fetchSubscriptions());
+    }
+
+    /** Whether a step of the start that has failed should be tried again. */
+    boolean mayRetryStart(Throwable cause) {
+        return !isLeaving && !store.isPermanent(cause) && scheduler.monotonicMillis() < joinDeadlineMillis;
+    }
+
+    private void joinHindered(Throwable cause) {
+        if (!mayRetryStart(cause)) {
+            joined.tryFail(cause);
+        }
     }
 
     Future<Void> leave() {
@@ -90,6 +107,34 @@ final class Membership {
     /** Succeeds when the segments that the known heartbeats name have been read, as far as they can be. */
     Future<Void> fetchSubscriptions() {
         return Future.join(peers.values().stream().map(Peer::fetch).toList()).mapEmpty();
+    }
+
+    String id() {
+        return id;
+    }
+
+    /** Asks the store before it says yes, because the member may have only just joined. */
+    Future<Boolean> isRemoved(String member) {
+        return list.members().contains(member)
+                ? Future.succeededFuture(false)
+                : store.getLinearizable(MemberList.KEY)
+                        .map(read ->
+                                !MemberList.fromJson(read.value()).members().contains(member));
+    }
+
+    /** Whether the store has acknowledged no heartbeat of a member for so long, by this member's clock. */
+    Future<Boolean> isSilent(String member, long millis) {
+        long askedMillis = scheduler.monotonicMillis();
+        return store.get(Heartbeat.PREFIX + member)
+                .map(read -> askedMillis
+                                - silences.observe(
+                                        member, Heartbeat.fromJson(read.value()).sequence())
+                        >= millis);
+    }
+
+    /** Like {@link #isSilent}, for a member on the list, but counts only the time in which the store worked. */
+    boolean hasMissedHeartbeats(String member, long millis) {
+        return detector.hasMissed(member, millis);
     }
 
     List<String> members() {
@@ -130,9 +175,11 @@ final class Membership {
     private Future<Void> removeDead() {
         peers.forEach((member, peer) -> {
             if (peer.isReadable()) {
-                detector.observe(member, peer.heartbeat().sequence());
+                detector.observe(member, peer.heartbeat());
             } else {
-                detector.excuse(member, peer.heartbeat().sequence());
+                detector.excuse(member, peer.heartbeat());
+                joinHindered(VertxException.noStackTrace(
+                        "Some of the cluster's keys cannot be read. Check `kvorum cluster status`"));
             }
         });
         List<String> dead = detector.dead();
@@ -152,8 +199,7 @@ final class Membership {
     private Future<Void> replace(String expected, MemberList next, List<String> dead) {
         return store.compareAndSet(MemberList.KEY, expected, next.toJson()).compose(isSet -> {
             if (isSet && !dead.isEmpty()) {
-                LOG.warn(
-                        "Removed {} from the Vert.x cluster, after {} missed heartbeats", dead, FailureDetector.ROUNDS);
+                LOG.warn("Removed {} from the Vert.x cluster, after a member timeout without heartbeats", dead);
             }
             return refresh();
         });
@@ -169,15 +215,19 @@ final class Membership {
             failedRounds = 0;
             return;
         }
-        peers.forEach((member, peer) -> detector.excuse(member, peer.heartbeat().sequence()));
+        peers.forEach((member, peer) -> detector.excuse(member, peer.heartbeat()));
         Throwable cause = result.cause();
-        if (++failedRounds == 1) {
+        joinHindered(cause);
+        failedRounds++;
+        if (!joined.future().isComplete() && failedRounds % FailureDetector.ROUNDS == 1) {
+            LOG.warn(
+                    "Waiting for Kvorum to join the Vert.x cluster, for up to {} more seconds (joinTimeoutMs). {}",
+                    (joinDeadlineMillis - scheduler.monotonicMillis()) / 1_000,
+                    cause.getMessage());
+        } else if (failedRounds == 1 && joined.future().succeeded()) {
             LOG.warn(
                     "The cluster manager cannot use Kvorum, and keeps the members that it knows. {}",
                     cause.getMessage());
-        }
-        if (failedRounds >= FailureDetector.ROUNDS || store.isPermanent(cause)) {
-            joined.tryFail(cause);
         }
     }
 
@@ -229,13 +279,21 @@ final class Membership {
         }
         next.members().stream()
                 .filter(member -> !member.equals(id))
-                .forEach(member -> peers.computeIfAbsent(member, added -> new Peer(added, store, index)));
+                .forEach(member -> peers.computeIfAbsent(member, this::newPeer));
+        recipients.accept(next);
         if (!hasRead && !peers.isEmpty()) {
             LOG.info("Joining {} members. If they have all died, this takes the member timeout", peers.size());
         }
         hasRead = true;
         list = next;
         etag = nextEtag;
+    }
+
+    private Peer newPeer(String member) {
+        return new Peer(member, store, index, heartbeat -> {
+            silences.observe(member, heartbeat.sequence());
+            recipients.accept(member, heartbeat);
+        });
     }
 
     /** Adds this member to the list, if it belongs there and is missing. */
@@ -253,9 +311,7 @@ final class Membership {
                     .compose(written -> change(before -> before.with(id), 1))
                     .compose(added -> refresh())
                     .recover(cause -> {
-                        if (store.isPermanent(cause)) {
-                            joined.tryFail(cause);
-                        }
+                        joinHindered(cause);
                         // The members' answers to this attempt's heartbeat would otherwise start the next at once.
                         return scheduler.after(heartbeatMillis);
                     });

@@ -20,7 +20,7 @@ final class NodeEvents {
     private volatile NodeListener listener;
     private volatile List<String> nodes = List.of();
 
-    private static Thread newThread(Runnable work) {
+    static Thread newThread(Runnable work) {
         Thread created = new Thread(work, "kvorum-cluster-manager");
         created.setDaemon(true);
         return created;

@@ -6,6 +6,7 @@ import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Another member, as far as this one has read its keys. It keeps that member's subscriptions in the index. */
@@ -16,16 +17,19 @@ final class Peer {
     private final String id;
     private final Store store;
     private final SubscriptionIndex index;
+    private final Consumer<Heartbeat> listener;
     private final Coalescer fetches = new Coalescer(this::fetchChanged);
     private final Map<Integer, Segment> segments = new HashMap<>();
     private Heartbeat heartbeat = Heartbeat.NONE;
     private boolean isReadable = true;
     private boolean hasLeft;
 
-    Peer(String id, Store store, SubscriptionIndex index) {
+    /** @param listener hears of each new heartbeat, before its subscriptions reach the index */
+    Peer(String id, Store store, SubscriptionIndex index, Consumer<Heartbeat> listener) {
         this.id = id;
         this.store = store;
         this.index = index;
+        this.listener = listener;
     }
 
     Heartbeat heartbeat() {
@@ -47,8 +51,9 @@ final class Peer {
     /** Starts to fetch the segments that have changed, and returns whether the heartbeat follows an earlier one. */
     boolean accept(Heartbeat seen) {
         Heartbeat before = heartbeat;
-        if (seen.sequence() > before.sequence()) {
+        if (seen.sequence() > before.sequence() && !hasLeft) {
             heartbeat = seen;
+            listener.accept(seen);
         }
         fetch();
         return before.sequence() > 0 && seen.sequence() > before.sequence();

@@ -26,6 +26,9 @@ final class Publisher {
     private final List<OwnSegment> segments = new ArrayList<>();
     private final Deque<OwnSegment> withRoom = new ArrayDeque<>();
     private final Map<Subscription, OwnSegment> places = new HashMap<>();
+    private final long timeoutMillis;
+    private final HeartbeatLease lease;
+    private List<String> closing = List.of();
     private NodeInfo info;
     /** Always of the same length, because a full store takes only values that do not grow. */
     private long sequence = 1_000_000_000_000L;
@@ -36,10 +39,34 @@ final class Publisher {
     private long renewedMillis;
     private boolean isWithdrawn;
 
-    Publisher(String id, Store store, Scheduler scheduler) {
+    Publisher(String id, long timeoutMillis, Store store, Scheduler scheduler) {
         this.id = id;
         this.store = store;
         this.scheduler = scheduler;
+        this.timeoutMillis = timeoutMillis;
+        this.lease = new HeartbeatLease(scheduler, timeoutMillis);
+    }
+
+    HeartbeatLease lease() {
+        return lease;
+    }
+
+    /** Null until the event bus listens. */
+    NodeInfo info() {
+        return info;
+    }
+
+    boolean hasSubscriptions() {
+        return !places.isEmpty();
+    }
+
+    /** Sets {@link Heartbeat#closing}, and publishes it at once if it names somebody new. */
+    void closing(List<String> members) {
+        boolean isNews = !closing.containsAll(members);
+        closing = members;
+        if (isNews) {
+            publish();
+        }
     }
 
     /** Succeeds when any member that reads the store would find the subscription. */
@@ -135,15 +162,23 @@ final class Publisher {
     /** If the store refuses the new revisions, as it does when it is full, the old ones still show that this member lives. */
     private Future<Void> announce() {
         List<Long> revisions = segments.stream().map(segment -> segment.stored).toList();
-        return heartbeat(revisions).recover(cause -> {
+        return heartbeat(revisions, closing).recover(cause -> {
             segments.forEach(segment -> segment.failure = cause);
-            return revisions.equals(announced) ? Future.failedFuture(cause) : heartbeat(announced);
+            return revisions.equals(announced) && closing.isEmpty()
+                    ? Future.failedFuture(cause)
+                    : heartbeat(announced, List.of());
         });
     }
 
-    private Future<Void> heartbeat(List<Long> revisions) {
-        return store.put(Heartbeat.PREFIX + id, new Heartbeat(++sequence, info, revisions).toJson())
-                .andThen(put -> announced = put.succeeded() ? revisions : announced);
+    private Future<Void> heartbeat(List<Long> revisions, List<String> closingMembers) {
+        long sentMillis = scheduler.monotonicMillis();
+        Heartbeat heartbeat = new Heartbeat(++sequence, info, revisions, timeoutMillis, closingMembers);
+        return store.put(Heartbeat.PREFIX + id, heartbeat.toJson()).andThen(put -> {
+            if (put.succeeded()) {
+                announced = revisions;
+                lease.renew(sentMillis);
+            }
+        });
     }
 
     private final class OwnSegment {

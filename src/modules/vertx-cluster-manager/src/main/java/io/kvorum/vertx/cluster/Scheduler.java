@@ -8,4 +8,7 @@ interface Scheduler {
     Future<Void> after(long millis);
 
     long wallMillis();
+
+    /** Never jumps. Any thread may call it. */
+    long monotonicMillis();
 }

@@ -1,6 +1,7 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.config.KvorumConfig;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -17,18 +18,28 @@ import java.util.stream.Stream;
  * The settings of the cluster manager, which the manual describes.
  *
  * @param host null to let Vert.x choose
+ * @param node null unless the manager runs a node
  */
 record Settings(
         KvClientOptions client,
         String clusterName,
         String host,
         Duration memberTimeout,
-        Duration lockLease,
+        Duration joinTimeout,
+        LockTerms lockTerms,
+        KvorumConfig node,
         List<String> allowedClasses) {
     private static final String PROPERTY_PREFIX = "vertx.kvorum.";
     private static final String VARIABLE_PREFIX = "VERTX_KVORUM_";
     private static final List<String> NAMES =
-            List.of("clusterName", "host", "memberTimeoutMs", "lockLeaseMs", "allowedClasses");
+            List.of("clusterName", "host", "memberTimeoutMs", "joinTimeoutMs", "lockLeaseMs", "allowedClasses", "node");
+
+    /** Stands for the endpoints of the manager's own node, whose port may be unknown until it runs. */
+    private static final String OWN_NODE = "node.invalid:1";
+
+    /** The variables, with their values, that Kubernetes gives each pod for a service whose name begins with vertx-kvorum. */
+    private static final Pattern SERVICE_LINK = Pattern.compile(VARIABLE_PREFIX
+            + "(\\w+_)?((SERVICE_(HOST|PORT\\w*)|PORT_\\d+_(TCP|UDP|SCTP)\\w*)=|PORT=(tcp|udp|sctp)://).*");
 
     /** A name is part of every key, and must not reach into those of another cluster. */
     private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -42,7 +53,9 @@ record Settings(
     static JsonObject collect(Map<String, String> environment, Properties properties) {
         JsonObject json = new JsonObject();
         environment.forEach((name, value) -> {
-            if (name.startsWith(VARIABLE_PREFIX) && !value.isEmpty()) {
+            if (name.startsWith(VARIABLE_PREFIX)
+                    && !value.isEmpty()
+                    && !SERVICE_LINK.matcher(name + "=" + value).matches()) {
                 String words = name.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
                 json.put(
                         WORD_BREAK.matcher(words).replaceAll(next -> next.group(1)
@@ -64,6 +77,11 @@ record Settings(
             throw new IllegalArgumentException("The cluster manager has no setting " + others.fieldNames()
                     + ". Beside KvClientOptions it takes " + NAMES);
         }
+        Object node = json.getValue("node");
+        if (node != null && !others.containsKey("endpoints")) {
+            others.put("endpoints", OWN_NODE);
+        }
+        Duration lockLease = duration(json, "lockLeaseMs", null, 5);
         KvClientOptions options = client != null ? client : client(others);
         String clusterName = Objects.toString(json.getValue("clusterName"), "vertx");
         if (!CLUSTER_NAME.matcher(clusterName).matches()) {
@@ -75,16 +93,29 @@ record Settings(
                 options.batching(true).waitQueue(Math.max(MIN_WAIT_QUEUE, options.waitQueue())),
                 clusterName,
                 Objects.toString(json.getValue("host"), null),
-                duration(json, "memberTimeoutMs", Duration.ofSeconds(10)),
-                duration(json, "lockLeaseMs", Duration.ofSeconds(20)),
+                duration(json, "memberTimeoutMs", Duration.ofSeconds(10), 5),
+                duration(json, "joinTimeoutMs", Duration.ofMinutes(node == null ? 10 : 60), 60),
+                lockLease == null ? LockTerms.DEFAULT : LockTerms.explicit(lockLease.toMillis()),
+                node == null ? null : EmbeddedNode.config(node, System.getenv()),
                 names(json.getValue("allowedClasses", "")));
+    }
+
+    /** Returns the settings with these endpoints, unless they name their own. */
+    Settings withDefaultEndpoints(List<String> endpoints) {
+        if (!client.endpoints().equals(List.of(OWN_NODE))) {
+            return this;
+        }
+        KvClientOptions options = KvClientOptions.fromJson(client.toJson().put("endpoints", new JsonArray(endpoints)))
+                .credentials(client.credentials());
+        return new Settings(options, clusterName, host, memberTimeout, joinTimeout, lockTerms, node, allowedClasses);
     }
 
     private static KvClientOptions client(JsonObject json) {
         if (!json.containsKey("endpoints")) {
-            throw new IllegalArgumentException("Kvorum's cluster manager needs the addresses of Kvorum's nodes. Set -D"
-                    + PROPERTY_PREFIX + "endpoints=localhost:8080,localhost:8081, or " + VARIABLE_PREFIX
-                    + "ENDPOINTS, or pass \"endpoints\" to its constructor");
+            throw new IllegalArgumentException(
+                    "Kvorum's cluster manager needs the addresses of Kvorum's nodes. Set -D"
+                            + PROPERTY_PREFIX + "endpoints=localhost:8080,localhost:8081, or " + VARIABLE_PREFIX
+                            + "ENDPOINTS, or pass \"endpoints\" to its constructor. To run a node in this process, set \"node\" instead");
         }
         try {
             return KvClientOptions.fromJson(json);
@@ -93,12 +124,13 @@ record Settings(
         }
     }
 
-    private static Duration duration(JsonObject json, String name, Duration otherwise) {
+    private static Duration duration(JsonObject json, String name, Duration otherwise, int maxMinutes) {
         Object value = json.getValue(name);
         if (value == null) {
             return otherwise;
         }
-        String refusal = name + " must be between 1s and 5m, in milliseconds or with a unit, got " + Json.encode(value);
+        String refusal = name + " must be between 1s and " + maxMinutes + "m, in milliseconds or with a unit, got "
+                + Json.encode(value);
         Duration duration;
         try {
             // The client's reader of durations, so that all settings take the same forms.
@@ -108,7 +140,7 @@ record Settings(
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(refusal, e);
         }
-        if (duration.compareTo(Duration.ofSeconds(1)) < 0 || duration.compareTo(Duration.ofMinutes(5)) > 0) {
+        if (duration.compareTo(Duration.ofSeconds(1)) < 0 || duration.compareTo(Duration.ofMinutes(maxMinutes)) > 0) {
             throw new IllegalArgumentException(refusal);
         }
         return duration;

@@ -18,6 +18,8 @@ final class SubscriptionIndex {
     /** Most addresses have one consumer, and an immutable set of one takes a sixth of the memory of a hash set. */
     private final Map<String, Set<RegistrationInfo>> byAddress = new HashMap<>();
 
+    private Set<String> replaced = Set.of();
+    private Set<String> avoided = Set.of();
     private Set<String> changed = new HashSet<>();
 
     SubscriptionIndex(RegistrationListener listener, Scheduler scheduler) {
@@ -26,11 +28,32 @@ final class SubscriptionIndex {
     }
 
     List<RegistrationInfo> get(String address) {
-        return List.copyOf(byAddress.getOrDefault(address, Set.of()));
+        List<RegistrationInfo> all = byAddress.getOrDefault(address, Set.of()).stream()
+                .filter(one -> !replaced.contains(one.nodeId()))
+                .toList();
+        List<RegistrationInfo> preferred =
+                all.stream().filter(one -> !avoided.contains(one.nodeId())).toList();
+        return preferred.isEmpty() ? all : preferred;
     }
 
     boolean contains(String address) {
-        return byAddress.containsKey(address);
+        return !get(address).isEmpty();
+    }
+
+    /** Replaced members get no messages, and avoided ones only those for which there is no other consumer. */
+    void exclude(Set<String> nowReplaced, Set<String> nowAvoided) {
+        if (replaced.equals(nowReplaced) && avoided.equals(nowAvoided)) {
+            return;
+        }
+        Set<String> affected = new HashSet<>();
+        List.of(replaced, avoided, nowReplaced, nowAvoided).forEach(affected::addAll);
+        replaced = nowReplaced;
+        avoided = nowAvoided;
+        byAddress.forEach((address, all) -> {
+            if (all.stream().anyMatch(one -> affected.contains(one.nodeId()))) {
+                changed(address);
+            }
+        });
     }
 
     void add(String address, RegistrationInfo registration) {

@@ -1,5 +1,6 @@
 package io.kvorum.vertx.cluster;
 
+import io.vertx.core.Future;
 import io.vertx.core.shareddata.AsyncMap;
 import java.util.AbstractMap;
 import java.util.Collections;
@@ -8,7 +9,7 @@ import java.util.Set;
 
 /**
  * The blocking map in which Vert.x keeps each member's HA deployments, under the member's id. Vert.x never repeats a call that has failed,
- * and would then lose verticles, so calls wait until the store is back.
+ * and would then lose verticles, so its calls wait until the store is back. The atomic ones, which it does not use, fail instead.
  */
 final class SyncMap<K, V> extends AbstractMap<K, V> {
     /** The name that Vert.x gives it. */
@@ -44,10 +45,38 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
     }
 
     @Override
+    public V putIfAbsent(K key, V value) {
+        return session.await(map.putIfAbsent(key, value));
+    }
+
+    @Override
+    public V replace(K key, V value) {
+        return session.await(map.replace(key, value));
+    }
+
+    @Override
+    public boolean replace(K key, V expected, V value) {
+        return session.await(map.replaceIfPresent(key, expected, value));
+    }
+
+    @Override
+    public void clear() {
+        session.awaitPatiently(map::clear);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a value of another type is simply not equal
+    public boolean remove(Object key, Object expected) {
+        return session.await(map.removeIfPresent(asKey(key), (V) expected));
+    }
+
+    @Override
     public V remove(Object key) {
         if (ownId.equals(key)) {
             // Vert.x is closing, which must not wait for the store.
-            return session.await(map.remove(asKey(key)));
+            Future<V> removal = map.remove(asKey(key));
+            session.awaitWhileClosing(own -> removal);
+            return removal.result();
         }
         // A member that has returned during its failover still runs its verticles, and needs its entry for the next
         // one.

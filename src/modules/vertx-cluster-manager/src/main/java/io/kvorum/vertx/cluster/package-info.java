@@ -9,21 +9,47 @@
  *   <li>{@code members/ID} is a member's heartbeat: a sequence number, its event bus address, and the revision of each
  *       of its segments.
  *   <li>{@code subscriptions/ID/N} is a segment, which holds up to 64 of the member's subscriptions.
+ *   <li>{@code locks/LOCK} is a lock's owner key, which names the member that has it.
  * </ul>
  *
- * <p>A member writes its changed segments and then its heartbeat, at each change and five times per member timeout.
+ * <p>A member writes its changed segments and then its heartbeat, at each change and at least five times per member timeout.
  * As often, it reads the list and all heartbeats, and then the segments that have a new revision. A watch only brings
  * the same news sooner.
  *
  * <ol>
  *   <li>Only a member writes or deletes its own keys. They expire long after its last write, which merely frees space.
  *   <li>A subscription counts exactly while its member is on the list. An absent or unreadable key removes nothing.
- *   <li>A member removes another from the list only after five rounds in a row in which it wrote its own heartbeat,
- *       and found the other's unchanged. An outage of the store, or a pause of the observer, adds no rounds.
+ *   <li>A member removes another from the list only after that one's timeout, counted in rounds in which it wrote
+ *       its own heartbeat and found the other's unchanged. An outage of the store, or a pause of the observer, adds no rounds.
  *   <li>A member that finds itself removed rewrites its keys, and then adds itself again.
  *   <li>The list names its latest changes, so all members see the same joins and leaves in the same order.
  *   <li>A newcomer joins only once it has seen a member alive. If all are dead, it founds the cluster anew, so that it
  *       inherits neither their subscriptions nor their HA deployments.
  * </ol>
+ *
+ * <h2>Locks</h2>
+ *
+ * <p>A lock has two keys, both changed only by compare-and-set. The <em>lock key</em>, {@code lock:NAME/LOCK}, is that
+ * of every Kvorum client, and of members of 0.6.0. It excludes them all, and the timestamp of its first write is the
+ * token, so tokens rise. But it expires in an outage. The <em>owner key</em> does not, and a member takes it first.
+ *
+ * <p><b>An outage hands nothing over.</b> A member replaces another's owner key only if the lock key is gone and the
+ * owner is off the list. With an explicit lease, ten seconds' worth of silent rounds do instead. An outage causes neither
+ * a removal nor a round. Afterwards the holder writes its lock key again.
+ *
+ * <p><b>A dead holder's lock is free with its removal.</b> A removed member may be alive, frozen or cut off, so the
+ * removal alone proves nothing. A contender reads the lock key and then the heartbeat. If it has known that heartbeat for
+ * the time that the owner key names, it deletes the version of the lock key that it read. It never does so to an
+ * explicit lease, or to a lock key without an owner key.
+ *
+ * <p><b>{@code isHeld()} is false by then.</b> Each acknowledged heartbeat gives its member a shorter lease than that
+ * time, counted from when it was sent. The contender's read thus falls into a gap in that lease. {@code isHeld()} demands
+ * that there was no gap since the lock key was last written. A write after the gap and the contender's delete expect the
+ * same version, so only one succeeds. {@code isHeld()} also demands that the lock key's own lease lasts, and that the key
+ * has never expired, because any client may have taken it then. No two clocks are compared.
+ *
+ * <p><b>Nothing stays locked.</b> A lock is released once the application has been told of its loss. A release is
+ * repeated until it succeeds. After a write without an answer, the member looks for that write for a quarter of an hour,
+ * and removes it. The owner key of a dead member goes with the next acquisition, or after a week.
  */
 package io.kvorum.vertx.cluster;

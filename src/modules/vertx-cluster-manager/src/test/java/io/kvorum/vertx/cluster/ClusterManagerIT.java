@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.embedded.KvorumNode;
 import io.kvorum.recipe.KvLock;
+import io.kvorum.recipe.KvSharedData;
+import io.kvorum.recipe.LockHeldException;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.vertx.core.Context;
@@ -38,6 +41,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -237,6 +241,42 @@ public class ClusterManagerIT {
                 .isEqualTo("saved");
         assertThat(((KvLock) next.sharedData().getLockWithTimeout("job", 0).await()).token())
                 .isPositive();
+    }
+
+    @Test
+    void members_and_other_clients_exclude_each_other_and_share_one_order_of_tokens() {
+        Vertx member = join();
+        KvClientOptions options = KvClientOptions.of("127.0.0.1:" + node.port())
+                .authorities(directory.resolve("ca.pem"))
+                .token(TOKEN);
+        KvSharedData client = KvSharedData.create(member, KvClient.http(member, options));
+        String name = settings.getString("clusterName") + "/job";
+
+        KvLock first = client.lock(name).await();
+        assertThatThrownBy(
+                        () -> member.sharedData().getLockWithTimeout("job", 0).await())
+                .isInstanceOf(LockHeldException.class);
+        first.unlock().await();
+        KvLock second = (KvLock) member.sharedData().getLock("job").await();
+        assertThat(second.extend(Duration.ofMinutes(5), Duration.ZERO).await()).isTrue();
+        assertThatThrownBy(() -> client.getLockWithTimeout(name, 0).await()).hasMessageContaining("held by process");
+        second.unlock().await();
+
+        assertThat(second.token())
+                .isStrictlyBetween(first.token(), client.lock(name).await().token());
+    }
+
+    @Test
+    void one_caller_wins_each_key_of_a_sync_map() {
+        KvorumClusterManager manager = new KvorumClusterManager(settings);
+        join(manager, false);
+        Map<Integer, Integer> seats = manager.getSyncMap("seats");
+
+        assertThat(IntStream.range(0, 8).parallel().filter(guest -> seats.putIfAbsent(1, guest) == null))
+                .hasSize(1);
+        seats.clear();
+
+        assertThat(seats).isEmpty();
     }
 
     record Cart(String owner) implements Serializable {}

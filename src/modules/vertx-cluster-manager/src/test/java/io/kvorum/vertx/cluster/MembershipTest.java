@@ -4,6 +4,7 @@ import static io.kvorum.vertx.cluster.SimMember.MEMBER_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
+import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -176,9 +177,52 @@ class MembershipTest {
         world.unavailable = key -> key.startsWith(prefix);
 
         Future<Void> joined = cluster.start().joined;
-        world.pass(7 * MEMBER_TIMEOUT);
+        world.pass(SimMember.JOIN_TIMEOUT + 2 * MEMBER_TIMEOUT);
 
         assertThat(joined.cause()).hasMessageContaining(prefix.isEmpty() ? "no answer" : "cannot be read");
+    }
+
+    @Test
+    void a_start_waits_minutes_for_the_store() {
+        world.unavailable = key -> true;
+        SimMember early = cluster.start();
+        Future<Void> listening = early.member.listenAt(new NodeInfo("host", 1, null));
+        world.pass(240_000);
+        world.unavailable = key -> false;
+
+        cluster.await(Future.all(early.joined, listening));
+
+        cluster.assertConverged();
+    }
+
+    @Test
+    void each_member_is_judged_by_its_own_timeout() {
+        SimMember hasty = cluster.join(1_000, LockTerms.DEFAULT);
+        SimMember patient = cluster.join(300_000, LockTerms.DEFAULT);
+
+        patient.pause(280_000);
+        world.pass(400_000);
+        cluster.assertNobodyLeft();
+        hasty.isDead = true;
+        world.pass(13_000);
+
+        cluster.assertConverged();
+    }
+
+    @Test
+    void a_shutdown_gives_up_on_the_store_once() {
+        SimMember closing = cluster.join(2).get(0);
+        cluster.await(closing.locks.acquire("job", 0));
+        IntStream.range(0, 20).forEach(i -> cluster.await(closing.subscribe("verticle" + i)));
+        closing.extraLatency = 60_000;
+        long began = world.now();
+
+        cluster.await(closing.member.beginClose());
+        IntStream.range(0, 20).forEach(i -> cluster.await(closing.unsubscribeOldest()));
+        cluster.await(closing.member.whileClosing(closing.locks.close()));
+        cluster.await(closing.member.whileClosing(closing.member.membership().leave()));
+
+        assertThat(world.now() - began).isLessThan(3_000);
     }
 
     @Test

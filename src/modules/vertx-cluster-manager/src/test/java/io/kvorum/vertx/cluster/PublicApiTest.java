@@ -11,6 +11,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PublicApiTest {
+    /** What it takes to embed a node, and to hear that Vert.x begins to close, for which Vert.x has no public way. */
+    private static final List<String> BEYOND_THE_CLIENT = List.of(
+            "import io.kvorum.config.DeploymentConfig;",
+            "import io.kvorum.config.KvorumConfig;",
+            "import io.kvorum.embed.EmbeddedKvorum;",
+            "import io.kvorum.runtime.VertxContexts;");
+
     @Test
     void the_manager_uses_only_the_public_classes_of_kvorum_and_vertx() throws IOException {
         List<String> imports = new ArrayList<>();
@@ -25,8 +32,9 @@ class PublicApiTest {
         assertThat(imports)
                 .isNotEmpty()
                 .allMatch(
-                        line -> line.matches(
-                                "import io\\.(kvorum\\.((client|recipe|vertx\\.cluster)\\.[A-Z]|version\\.Value;)|vertx\\.core\\.).*"))
+                        line -> BEYOND_THE_CLIENT.contains(line)
+                                || line.matches(
+                                        "import io\\.(kvorum\\.((client|recipe|vertx\\.cluster)\\.[A-Z]|version\\.Value;)|vertx\\.core\\.).*"))
                 .noneMatch(line -> line.contains(".impl.") || line.contains(".internal."));
     }
 }

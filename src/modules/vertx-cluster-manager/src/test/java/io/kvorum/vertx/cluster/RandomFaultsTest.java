@@ -23,6 +23,11 @@ class RandomFaultsTest {
         }
     }
 
+    @Test
+    void locks_follow_their_members() {
+        LockSimulation.run(FIRST_SEED, Math.max(1, SEEDS / 10));
+    }
+
     private static void run(SimCluster cluster) {
         SimWorld world = cluster.world;
         // The first member never leaves, so that somebody is left to judge.

@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.client.KvClientOptions;
+import io.kvorum.config.KvorumConfig;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
     @Test
@@ -35,7 +42,7 @@ class SettingsTest {
         assertThat(settings.clusterName()).isEqualTo("shop");
         assertThat(settings.host()).isNull();
         assertThat(settings.memberTimeout()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(settings.lockLease()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(settings.lockTerms()).isEqualTo(LockTerms.explicit(5_000));
         assertThat(settings.allowedClasses()).containsExactly("com.shop.Cart", "com.shop.model.*");
     }
 
@@ -45,12 +52,57 @@ class SettingsTest {
         "memberTimeoutMs, 10, between 1s and 5m",
         "memberTimeoutMs, soon, between 1s and 5m",
         "lockLeaseMs, 1h, between 1s and 5m",
+        "joinTimeoutMs, 2h, between 1s and 60m",
+        "node, missing.json, Cannot read",
         "clustername, shop, 'also takes [clusterName'"
     })
     void a_wrong_setting_is_named_with_what_was_expected(String name, String value, String expected) {
         JsonObject json = JsonObject.of("endpoints", JsonArray.of("kv1:8080"), name, value);
 
         assertThatThrownBy(() -> new KvorumClusterManager(json)).hasMessageContainingAll(name, expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"VERTX_KVORUM_", "VERTX_KVORUM_HEADLESS_", "VERTX_KVORUM_NODE_"})
+    void the_variables_of_a_kubernetes_service_are_no_settings(String service) {
+        Map<String, String> environment = Map.of(
+                service + "SERVICE_HOST",
+                "10.0.0.1",
+                service + "SERVICE_PORT",
+                "8080",
+                service + "SERVICE_PORT_HTTP",
+                "8080",
+                service + "PORT",
+                "tcp://10.0.0.1:8080",
+                service + "PORT_8080_TCP",
+                "tcp://10.0.0.1:8080",
+                service + "PORT_8080_TCP_PORT",
+                "8080",
+                "VERTX_KVORUM_HOST",
+                "10.0.0.2");
+
+        assertThat(Settings.collect(environment, new Properties()).fieldNames()).containsExactly("host");
+    }
+
+    @Test
+    void variables_override_the_file_of_a_node(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("node.json"), "{\"node\": {\"id\": \"a\", \"dataDir\": \"orders\"}} // shared");
+
+        KvorumConfig config = EmbeddedNode.config(file.toString(), Map.of("KVORUM_NODE_ID", "b", "PATH", "/bin"));
+
+        assertThat(config.node().id()).isEqualTo("b");
+        assertThat(config.node().dataDir()).isEqualTo("orders");
+    }
+
+    @Test
+    void a_node_supplies_the_endpoints_unless_they_are_set() {
+        JsonObject json = JsonObject.of("node", new JsonObject(), "timeoutMs", "1h", "token", "secret");
+        Settings open = Settings.of(null, json);
+        Settings given = Settings.of(null, json.put("endpoints", "kv1:8080"));
+
+        assertThat(open.withDefaultEndpoints(List.of("kv1:8080")).client()).isEqualTo(given.client());
+        assertThat(given.withDefaultEndpoints(List.of("kv2:8080"))).isEqualTo(given);
     }
 
     @Test

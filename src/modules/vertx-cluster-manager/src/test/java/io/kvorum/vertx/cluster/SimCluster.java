@@ -3,7 +3,9 @@ package io.kvorum.vertx.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +24,11 @@ final class SimCluster {
     }
 
     SimMember start() {
-        SimMember started = new SimMember(world, "m" + all.size());
+        return start(SimMember.MEMBER_TIMEOUT, LockTerms.DEFAULT);
+    }
+
+    SimMember start(long memberTimeout, LockTerms terms) {
+        SimMember started = new SimMember(world, "m" + all.size(), memberTimeout, terms);
         all.add(started);
         return started;
     }
@@ -33,6 +39,23 @@ final class SimCluster {
         started.forEach(one -> await(one.joined.compose(joined -> one.subscribe(one.id))));
         world.pass(500);
         return started;
+    }
+
+    SimMember join(long memberTimeout, LockTerms terms) {
+        SimMember started = start(memberTimeout, terms);
+        await(started.joined);
+        return started;
+    }
+
+    /** Takes a lock for 20 seconds as other clients and members of 0.6.0 do. Returns null if it is held. */
+    Store.Written lockAsClient(String name) {
+        String value = JsonObject.of("holder", "a client", "id", "foreign", "renewed", false)
+                .encode();
+        return world.compareAndSet(Store.LOCK_PREFIX + name, null, value, Duration.ofSeconds(30));
+    }
+
+    void assertNoLockKeys() {
+        assertThat(world.keys()).as("keys of locks").noneMatch(key -> key.startsWith("lock"));
     }
 
     <T> T await(Future<T> future) {

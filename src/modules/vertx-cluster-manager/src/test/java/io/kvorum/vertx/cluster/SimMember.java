@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,9 +22,11 @@ import java.util.function.Supplier;
 final class SimMember implements Store, Scheduler, RegistrationListener {
     static final long MEMBER_TIMEOUT = 10_000;
     static final long CALL_TIMEOUT = 5_000;
+    static final long JOIN_TIMEOUT = 300_000;
 
     final String id;
     final Member member;
+    final Locks locks;
     final Future<Void> joined;
     final List<MemberList.Change> events = new ArrayList<>();
     /** Its own subscriptions, with their addresses. */
@@ -36,15 +39,24 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
     boolean hasFounded;
     long extraLatency;
 
+    /** If positive, conditional writes time out, and are applied this long after they were sent. */
+    long writeDelay;
+
     private final SimWorld world;
+    private final long clockOrigin;
+    private final double clockSpeed;
     private long pausedUntil;
     private long seq;
 
-    SimMember(SimWorld world, String id) {
+    SimMember(SimWorld world, String id, long memberTimeout, LockTerms terms) {
         this.world = world;
         this.id = id;
-        this.member = new Member(id, MEMBER_TIMEOUT, this, this, this, events::add);
-        this.joined = member.membership().join(() -> {
+        this.clockOrigin = world.random.nextInt();
+        this.clockSpeed = world.random.nextDouble(0.99, 1.01);
+        Network network = eventBus -> after(1).map(now -> world.listens.test(eventBus));
+        this.member = new Member(id, memberTimeout, this, this, network, this, events::add);
+        this.locks = new Locks(member, this, this, "sim", terms);
+        this.joined = member.membership().join(JOIN_TIMEOUT, () -> {
             hasFounded = true;
             return after(1);
         });
@@ -119,7 +131,7 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
             return refusal();
         }
         return call(key, () -> {
-            world.write(key, json, true);
+            world.write(key, json, Store.TTL);
             return null;
         });
     }
@@ -145,22 +157,36 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
     }
 
     @Override
-    public Future<Boolean> compareAndSet(String key, String etag, JsonObject value) {
-        if (world.refuses(key, value.encode())) {
+    public Future<Written> compareAndSet(String key, String etag, JsonObject value, Duration ttl) {
+        String json = value == null ? null : value.encode();
+        if (world.refuses(key, json)) {
             return refusal();
         }
-        return call(key, () -> {
-            boolean holds = Objects.equals(etag, world.read(key).etag());
-            if (holds) {
-                world.write(key, value.encode(), false);
-            }
-            return holds;
-        });
+        if (writeDelay > 0 && !key.equals(MemberList.KEY)) {
+            world.after(writeDelay, () -> world.compareAndSet(key, etag, json, ttl));
+            return after(CALL_TIMEOUT).compose(due -> Future.failedFuture(new TimeoutException("no answer")));
+        }
+        return call(key, () -> world.compareAndSet(key, etag, json, ttl));
     }
 
     @Override
-    public void watch(String prefix, BiConsumer<String, JsonObject> listener) {
-        world.watch((key, json) -> {
+    public Future<Boolean> compareAndDelete(String key, String etag) {
+        return compareAndSet(key, etag, null, null).map(Objects::nonNull);
+    }
+
+    @Override
+    public boolean isTransient(Throwable failure) {
+        return failure instanceof TimeoutException;
+    }
+
+    @Override
+    public long monotonicMillis() {
+        return clockOrigin + (long) (world.now() * clockSpeed);
+    }
+
+    @Override
+    public Runnable watch(String prefix, BiConsumer<String, JsonObject> listener) {
+        return world.watch((key, json) -> {
             if (key.startsWith(prefix) && !isCutOff && !isDead) {
                 run(latency(), () -> listener.accept(key, json == null ? null : new JsonObject(json)));
             }

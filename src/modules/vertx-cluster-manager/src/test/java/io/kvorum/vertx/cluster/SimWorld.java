@@ -1,11 +1,14 @@
 package io.kvorum.vertx.cluster;
 
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -28,6 +31,12 @@ final class SimWorld {
 
     /** Whether values that grow are refused. */
     boolean isFull;
+
+    /** When each member last joined or left. */
+    final Map<String, Long> listChanges = new HashMap<>();
+
+    /** The event buses that accept connections. */
+    Predicate<NodeInfo> listens = eventBus -> true;
 
     long reads;
     long writes;
@@ -93,20 +102,35 @@ final class SimWorld {
     }
 
     /** Null deletes. */
-    void write(String key, String json, boolean expires) {
+    void write(String key, String json, Duration ttl) {
         writes++;
+        if (key.equals(MemberList.KEY)) {
+            MemberList.fromJson(new JsonObject(json))
+                    .since(MemberList.fromJson(read(key).value()))
+                    .forEach(change -> listChanges.put(change.id(), now));
+        }
         if (json == null) {
             keys.remove(key);
         } else {
             writtenBytes += json.length();
-            keys.put(key, new Stored(json, "etag" + numbers++, expires ? now + Store.TTL.toMillis() : Long.MAX_VALUE));
+            keys.put(key, new Stored(json, "etag" + numbers++, ttl != null ? now + ttl.toMillis() : Long.MAX_VALUE));
         }
         if (watchesWork) {
             watches.forEach(watch -> watch.accept(key, json));
         }
     }
 
-    void watch(BiConsumer<String, String> watch) {
+    /** Returns null if the key has another ETag. */
+    Store.Written compareAndSet(String key, String etag, String json, Duration ttl) {
+        if (!Objects.equals(etag, read(key).etag())) {
+            return null;
+        }
+        write(key, json, ttl);
+        return new Store.Written(read(key).etag(), numbers++);
+    }
+
+    Runnable watch(BiConsumer<String, String> watch) {
         watches.add(watch);
+        return () -> watches.remove(watch);
     }
 }

@@ -19,6 +19,7 @@ class SubscriptionsTest {
     @Test
     void a_lookup_finds_a_completed_subscription_without_the_watch() {
         world.watchesWork = false;
+        assertThat(cluster.await(sender.member.subscriptions("orders"))).isEmpty();
 
         cluster.await(consumer.subscribe("orders"));
 
@@ -103,12 +104,12 @@ class SubscriptionsTest {
     }
 
     @Test
-    void messages_to_an_address_without_consumers_do_not_each_read_the_store() {
+    void concurrent_messages_to_an_address_without_consumers_share_their_reads() {
         long before = world.reads;
 
-        for (int i = 0; i < 100; i++) {
-            assertThat(cluster.await(sender.member.subscriptions("nobody"))).isEmpty();
-        }
+        cluster.await(Future.all(IntStream.range(0, 100)
+                .mapToObj(i -> sender.member.subscriptions("nobody"))
+                .toList()));
 
         assertThat(world.reads - before).isLessThan(10);
     }
