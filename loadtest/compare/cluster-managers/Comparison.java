@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Measures one cluster manager from the seat of a member: rates first, and then failed requests beside a sick process. */
@@ -21,6 +22,9 @@ final class Comparison {
     private static final int AFTER_SECONDS = 5;
     private static final int REQUESTS_PER_SECOND = 20;
     private static final long DEADLINE_MILLIS = 2_000;
+
+    /** Selects the rows whose names contain it. */
+    private static final Pattern ROWS = Pattern.compile(System.getenv().getOrDefault("ROWS", ""));
 
     private final Vertx vertx;
     private final Context context;
@@ -72,6 +76,7 @@ final class Comparison {
         rate("map gets, 32 at once", 32, number -> map.get("key" + number % 1_000));
         rate("locks taken and released, 32 at once", 32, number -> lock("lock" + number % 1_000));
         rate("register and unregister, 1 at a time", 1, this::registerBriefly);
+        rate("register and unregister, 32 at once", 32, this::registerBriefly);
         long began = System.nanoTime();
         Future.all(IntStream.range(0, 10_000)
                         .mapToObj(number -> vertx.eventBus()
@@ -94,6 +99,9 @@ final class Comparison {
 
     /** The first run warms the JVMs up. */
     private void rate(String what, int concurrency, IntFunction<Future<?>> call) {
+        if (!ROWS.matcher(what).find()) {
+            return;
+        }
         int done = 0;
         for (int run = 0; run < 2; run++) {
             int before = numbers.get();
@@ -124,6 +132,9 @@ final class Comparison {
 
     /** Requests go out on a schedule, whether or not the earlier ones have been answered. */
     private void fault(String what, List<Process> sick, String signal) throws Exception {
+        if (!ROWS.matcher(what).find()) {
+            return;
+        }
         Map<String, IntFunction<Future<?>>> calls = new LinkedHashMap<>();
         calls.put("messages", number -> vertx.eventBus()
                 .request("echo", "", new DeliveryOptions().setSendTimeout(DEADLINE_MILLIS)));
