@@ -47,7 +47,7 @@ public final class ConfigLoader {
             .collect(Collectors.toUnmodifiableSet());
 
     static final String SCHEMA_KEY = "$schema";
-    static final String VERTICLE = "the verticle's configuration";
+    static final String VERTICLE = "the embedded node's configuration";
     private static final String CODE = ConfigError.CODE_SOURCE;
     private static final long MAX_FILE_BYTES = 1024 * 1024;
 

@@ -157,7 +157,8 @@ final class ConfigRules {
                         + " (http.advertised) instead of " + peer.address();
                 errors.add(new ConfigError(path + ".id", source, ConfigType.show(own), expected));
             } else if (sameAddress && !sameId) {
-                reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, settings, errors);
+                String remedy = ". If this node is " + peer.id() + ", set " + NodeConfig.ID + " to that";
+                reportOwnAddress(peer.address(), path + ".address", ClusterConfig.PEERS, remedy, settings, errors);
             }
         }
     }
@@ -165,13 +166,18 @@ final class ConfigRules {
     private static void joinsSomebodyElse(Settings settings, List<ConfigError> errors) {
         String join = settings.get(ClusterConfig.JOIN);
         if (join != null && HttpConfig.isOwn(Address.parse(join), settings)) {
-            reportOwnAddress(join, ClusterConfig.JOIN.path(), ClusterConfig.JOIN, settings, errors);
+            reportOwnAddress(join, ClusterConfig.JOIN.path(), ClusterConfig.JOIN, "", settings, errors);
         }
     }
 
     private static void reportOwnAddress(
-            String text, String path, ConfigField<?> field, Settings settings, List<ConfigError> errors) {
-        String expected = "another node's address; a node cannot connect to itself";
+            String text,
+            String path,
+            ConfigField<?> field,
+            String remedy,
+            Settings settings,
+            List<ConfigError> errors) {
+        String expected = "another node's address; a node cannot connect to itself" + remedy;
         errors.add(new ConfigError(path, settings.source(field, path), ConfigType.show(text), expected));
     }
 

@@ -215,7 +215,7 @@ class ConfigErrorsTest {
                 "cluster.peers=b=b:1,b=c:1     | cluster.peers[1].id | \"b\" a second time | unique",
                 "cluster.peers=b=b:1,c=B:1     | cluster.peers[1].address | \"B:1\" | cluster.peers[0] has the same address",
                 "cluster.peers=b=localhost:8080 | cluster.peers[0].address | \"localhost:8080\" | a node cannot connect to itself",
-                "cluster.peers=b=c:1;http.advertised=c:1 | cluster.peers[0].address | \"c:1\" | a node cannot connect to itself",
+                "cluster.peers=b=c:1;http.advertised=c:1 | cluster.peers[0].address | \"c:1\" | a node cannot connect to itself. If this node is b, set node.id to that",
                 "cluster.peers=b=0.0.0.0:1     | cluster.peers[0].address | \"0.0.0.0:1\" | the host cannot be a wildcard",
                 "cluster.peers=b=c:1,          | cluster.peers[1] | \"\" | id=host:port",
                 "cluster.peers=localhost:8081  | cluster.peers[0] | \"localhost:8081\" | id=host:port",

@@ -77,7 +77,11 @@ final class EmbeddedNode {
 
     private static JsonObject parse(String text) {
         try {
-            return new JsonObject(text.startsWith("{") ? text : Files.readString(Path.of(text)));
+            // Editors on Windows begin a file with a byte order mark.
+            return new JsonObject(
+                    text.startsWith("{")
+                            ? text
+                            : Files.readString(Path.of(text)).replaceFirst("^\\uFEFF", ""));
         } catch (IOException | DecodeException e) {
             throw new IllegalArgumentException(
                     "node must be a node's settings as a JSON object without trailing commas, or the path of a file with them. "

@@ -96,6 +96,13 @@ class SettingsTest {
     }
 
     @Test
+    void the_file_of_a_node_may_begin_with_a_byte_order_mark(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("node.json"), "\uFEFF{\"node.id\": \"a\"}\r\n");
+
+        assertThat(EmbeddedNode.config(file.toString(), Map.of()).node().id()).isEqualTo("a");
+    }
+
+    @Test
     void a_node_supplies_the_endpoints_unless_they_are_set() {
         JsonObject json = JsonObject.of("node", new JsonObject(), "timeoutMs", "1h", "token", "secret");
         Settings open = Settings.of(null, json);
