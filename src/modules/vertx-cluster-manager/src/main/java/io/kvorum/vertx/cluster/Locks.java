@@ -21,6 +21,7 @@ final class Locks {
     private static final long MILLIS_BETWEEN_POLLS = 4;
 
     private static final long WATCH_LINGER_MILLIS = 10_000;
+    private static final int CLOSED_AT_ONCE = 128;
 
     private final Member member;
     private final Store store;
@@ -65,14 +66,19 @@ final class Locks {
         return lock;
     }
 
-    /** Ends all waits, and releases all locks. */
-    Future<Void> close() {
+    /** Ends all waits, and releases all locks. Yields false if it has given up waiting for the store. */
+    Future<Boolean> close() {
         isClosed = true;
         Throwable reason = closed();
-        return Future.join(List.copyOf(queues.values()).stream()
-                        .map(queue -> queue.close(reason))
-                        .toList())
-                .mapEmpty();
+        List<LockQueue> all = List.copyOf(queues.values());
+        Future<Boolean> released = Future.succeededFuture(true);
+        // Each group has its own deadline, because a healthy store also takes long for thousands of locks.
+        for (int from = 0; from < all.size(); from += CLOSED_AT_ONCE) {
+            List<LockQueue> group = all.subList(from, Math.min(all.size(), from + CLOSED_AT_ONCE));
+            released = released.compose(previous -> member.whileClosing(
+                    Future.join(group.stream().map(queue -> queue.close(reason)).toList())));
+        }
+        return released;
     }
 
     private static Throwable closed() {

@@ -107,8 +107,9 @@ final class Session implements Scheduler, Network {
     /** Blocks until the member has left, or has given up on the store. The others then remove it like a dead one. */
     void close() {
         try {
-            boolean hasStore = awaitWhileClosing(
-                    own -> Future.join(locks.close(), own.publisher().publish()));
+            Future<Boolean> released = call(own -> locks.close());
+            boolean isPublished = awaitWhileClosing(own -> own.publisher().publish());
+            boolean hasStore = await(released) && isPublished;
             events.awaitClosed(hasStore ? timeout : Duration.ZERO);
             if (!awaitWhileClosing(own -> own.membership().leave())) {
                 LOG.warn(

@@ -173,4 +173,31 @@ class LocksTest {
         assertThat(List.of(waiting, underWay)).allMatch(Future::failed);
         cluster.assertNoLockKeys();
     }
+
+    @Test
+    void closing_waits_for_many_locks_as_long_as_the_store_answers() {
+        takeMany();
+        holder.extraLatency = 500;
+
+        assertThat(cluster.await(holder.locks.close())).isTrue();
+
+        cluster.assertNoLockKeys();
+    }
+
+    @Test
+    void closing_gives_up_on_many_locks_as_soon_as_on_one() {
+        takeMany();
+        holder.extraLatency = 60_000;
+        long began = world.now();
+
+        assertThat(cluster.await(holder.locks.close())).isFalse();
+
+        assertThat(world.now() - began).isLessThan(3_500);
+    }
+
+    private void takeMany() {
+        cluster.await(Future.all(IntStream.range(0, 1_000)
+                .mapToObj(i -> holder.locks.acquire("job" + i, 10_000))
+                .toList()));
+    }
 }

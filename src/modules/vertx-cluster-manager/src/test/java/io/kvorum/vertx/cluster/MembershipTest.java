@@ -219,7 +219,7 @@ class MembershipTest {
 
         cluster.await(closing.member.beginClose());
         IntStream.range(0, 20).forEach(i -> cluster.await(closing.unsubscribeOldest()));
-        cluster.await(closing.member.whileClosing(closing.locks.close()));
+        cluster.await(closing.locks.close());
         cluster.await(closing.member.whileClosing(closing.member.membership().leave()));
 
         assertThat(world.now() - began).isLessThan(3_000);
