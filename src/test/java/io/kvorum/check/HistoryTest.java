@@ -1,5 +1,6 @@
 package io.kvorum.check;
 
+import io.kvorum.version.Dot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -305,5 +306,16 @@ class HistoryTest {
         write.acknowledged(clock(1, 0), at(10), List.of("node1"), true);
         lww.ended("k", Seen.NOTHING, THREE, THREE);
         lww.verify();
+    }
+
+    @Test
+    void repeat_that_was_replaced_at_once_is_in_no_clock_but_hides_older_values() {
+        put(lww, "old", NOTHING, clock(1, 0), 10);
+        lww.write("k", "later", NOTHING, 2);
+        put(lww, "repeat", NOTHING, VectorClock.of(Dot.NONE), 20);
+        read(lww, seen(clock(2, 0), item("later", 30)));
+        lww.verify();
+        read(lww, seen(clock(1, 0), item("old", 10)));
+        assertBroken(lww, Promise.READS_SEE_ACKNOWLEDGED_WRITES);
     }
 }

@@ -265,7 +265,7 @@ final class KeyHistory {
                 continue;
             }
             Promise promise = ended ? Promise.NO_ACKNOWLEDGED_WRITE_LOST : Promise.READS_SEE_ACKNOWLEDGED_WRITES;
-            if (!Operation.includes(seen.clock(), operation.clock)) {
+            if (!operation.wasReplacedAtOnce() && !Operation.includes(seen.clock(), operation.clock)) {
                 throw new Violation(promise, "Key " + key + " shows " + seen + ", which knows nothing of " + operation);
             }
             if (!shows(seen, operation) && !isReplaced(seen, operation)) {

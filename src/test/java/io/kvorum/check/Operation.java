@@ -1,5 +1,6 @@
 package io.kvorum.check;
 
+import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.VectorClock;
 import java.util.List;
@@ -55,6 +56,11 @@ final class Operation {
 
     boolean isAcknowledged() {
         return outcome == Outcome.ACKNOWLEDGED;
+    }
+
+    /** A repeat that meets a later write is not stored, so no clock ever includes it. Reads must still show that later write. */
+boolean wasReplacedAtOnce() {
+        return VectorClock.of(Dot.NONE).equals(clock);
     }
 
     /** A disk that may have held it is gone. */
