@@ -78,7 +78,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      */
     public static FileDisk open(Path directory) {
         Path real = Directories.create(directory);
-        if (!HELD_HERE.add(real)) {
+        if (!claim(real)) {
             throw new StorageException(
                     Kind.LOCKED, "The data directory " + real + " is in use by another node in this process");
         }
@@ -98,6 +98,17 @@ public final class FileDisk implements Disk, AutoCloseable {
                             + "). Check its permissions",
                     e);
         }
+    }
+
+    private static synchronized boolean claim(Path real) {
+        return HELD_HERE.add(real);
+    }
+
+    /** The pid of the process that last locked the directory. Synchronized, so that no node here locks the file while it is read. */
+    static synchronized long lastHolder(Path directory) throws IOException {
+        return HELD_HERE.contains(directory.toRealPath())
+                ? ProcessHandle.current().pid()
+                : Long.parseLong(Files.readString(directory.resolve(LOCK)).strip());
     }
 
     private static void close(FileChannel channelOrNull, Exception cause) {

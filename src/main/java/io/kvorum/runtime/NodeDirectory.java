@@ -54,8 +54,7 @@ public final class NodeDirectory {
     /** Judged by the pid alone: whoever tried the lock would be in the way of a node that is just starting. */
     private static boolean isLeft(Path directory) {
         try {
-            String pid = Files.readString(directory.resolve(FileDisk.LOCK)).strip();
-            return ProcessHandle.of(Long.parseLong(pid)).isEmpty();
+            return ProcessHandle.of(FileDisk.lastHolder(directory)).isEmpty();
         } catch (IOException | NumberFormatException unknown) {
             return false;
         }

@@ -59,14 +59,7 @@ class FileDiskTest extends DiskContract {
 
     @Test
     void a_directory_that_another_process_holds_is_refused_naming_it() throws Exception {
-        Process holder = new ProcessBuilder(
-                        Java.executable(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        temporary.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process holder = startHolder(temporary);
         try {
             assertThat(holder.getInputStream().read()).isEqualTo('h');
             assertThatThrownBy(() -> FileDisk.open(temporary))
@@ -79,6 +72,30 @@ class FileDiskTest extends DiskContract {
         }
         // The operating system releases the lock of a process that was killed.
         FileDisk.open(temporary).close();
+    }
+
+    @Test
+    void a_directory_stays_locked_when_a_new_node_of_this_process_looks_at_it() throws Exception {
+        Path held = temporary.resolve("node1");
+        FileDisk disk = FileDisk.open(held);
+        try (disk) {
+            Files.createFile(held.resolve("identity.json"));
+
+            assertThat(NodeDirectory.unusedBeside(temporary.resolve("node2"))).isEmpty();
+
+            Process rival = startHolder(held);
+            try {
+                assertThat(rival.getInputStream().read()).isNotEqualTo('h');
+            } finally {
+                rival.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private static Process startHolder(Path directory) throws IOException {
+        return new ProcessBuilder(Java.shortLived("-cp", System.getProperty("java.class.path"), Holder.class.getName(), directory.toString()))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 
     /** Takes a directory and holds it until it is killed. */
