@@ -17,6 +17,7 @@
     </license>
   </licenses>
 
+  <!-- .mvn/maven.config builds two at a time. It turns off resumed downloads, whose partial files Maven 3.8 shares between threads. -->
   <modules>
     <module>src/modules/kvorum</module>
     <module>src/modules/embedded</module>

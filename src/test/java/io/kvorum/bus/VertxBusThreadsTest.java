@@ -1,5 +1,6 @@
 package io.kvorum.bus;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An application's threads and several event loops ask over one bus. */
 @ExtendWith(VertxExtension.class)
+@Tag("medium")
 class VertxBusThreadsTest {
     private static final int ASKERS = 4;
     private static final int EACH = 5_000;

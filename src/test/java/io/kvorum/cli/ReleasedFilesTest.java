@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.terminal.Console;
@@ -74,6 +75,7 @@ class ReleasedFilesTest {
 
     @ParameterizedTest
     @MethodSource({"savedKeys", "scheduledBackups"})
+    @Tag("medium")
     void every_key_comes_back_with_its_type_and_its_end(Release release, String command, String file) {
         try (TestNodes nodes = new TestNodes(directory)) {
             nodes.start(1);

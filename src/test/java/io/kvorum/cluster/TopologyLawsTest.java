@@ -1,5 +1,6 @@
 package io.kvorum.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
@@ -61,6 +62,7 @@ class TopologyLawsTest {
     }
 
     @Test
+    @Tag("medium")
     void merge_is_commutative_and_idempotent() {
         Seeds.forEach(5000, (random, i) -> {
             List<Topology> held = cluster(random, 2, random.nextInt(20));
@@ -75,6 +77,7 @@ class TopologyLawsTest {
     }
 
     @Test
+    @Tag("medium")
     void merge_is_associative_in_content() {
         Seeds.forEach(5000, (random, i) -> {
             List<Topology> held = cluster(random, 3, random.nextInt(30));
@@ -89,6 +92,7 @@ class TopologyLawsTest {
     }
 
     @Test
+    @Tag("medium")
     void nodes_that_gossip_in_any_order_end_with_one_topology_and_one_epoch() {
         Seeds.forEach(300, (random, i) -> {
             int nodes = 2 + random.nextInt(5);

@@ -1,5 +1,6 @@
 package io.kvorum.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.calledOff;
 import static io.kvorum.testing.Topologies.founded;
@@ -85,6 +86,7 @@ class TopologyMovesTest {
     }
 
     @Test
+    @Tag("medium")
     void lists_that_saw_different_parts_of_moves_can_be_read_again_and_gossip_comes_to_rest() {
         Seeds.forEach(500, (random, i) -> {
             List<Topology> held = cluster(random);

@@ -1,5 +1,6 @@
 package io.kvorum.embed;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -136,6 +137,7 @@ class EmbeddedKvorumTest {
 
     /** JsonObject.decode takes texts of up to 20 million characters. */
     @Test
+    @Tag("medium")
     void a_text_as_long_as_the_limits_allow_is_read_over_the_event_bus_and_over_http(Vertx vertx) {
         int longest = 21_000_000;
         JsonObject larger = new JsonObject()

@@ -104,6 +104,7 @@ class AccessMatrixTest {
 
     @Test
     @NeedsLoopbackAliases
+    @Tag("medium")
     void with_a_secret_of_the_cluster() throws IOException {
         String secret = "access.clusterSecretFile=" + TestAccounts.write(directory.resolve("secret"), SECRET);
         try (TestNodes nodes = guarded(id -> List.of(secret))) {

@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -264,6 +265,7 @@ class AdmissionTest {
     }
 
     @Test
+    @Tag("medium")
     void a_large_answer_takes_memory_until_it_is_written() {
         try (ApiFixture api = ApiFixture.serving()) {
             api.coordinator =

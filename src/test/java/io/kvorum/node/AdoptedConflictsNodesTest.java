@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Http;
@@ -15,6 +16,7 @@ class AdoptedConflictsNodesTest extends NodesTest {
     private static final int SIBLINGS = 60;
 
     @Test
+    @Tag("medium")
     void node_without_the_setting_keeps_siblings_like_its_cluster_also_after_a_restart() {
         nodes.with(SETTINGS)
                 .withOwn(id -> id.equals("node1") ? List.of("conflicts=siblings") : List.of())

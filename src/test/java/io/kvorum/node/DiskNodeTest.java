@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ class DiskNodeTest {
     private String engine;
 
     @Test
+    @Tag("medium")
     void a_node_keeps_its_keys_over_restarts_with_either_engine() {
         List<String> engines = List.of("memory", "disk", "disk", "memory");
         try (TestNodes nodes =

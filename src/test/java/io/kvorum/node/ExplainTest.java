@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +23,7 @@ class ExplainTest extends NodesTest {
     }
 
     @Test
+    @Tag("medium")
     void a_stale_replica_and_a_dead_one_are_shown_with_the_hint_that_another_node_keeps() {
         // No disk has so much free space, so node3 refuses the write and stays stale.
         nodes.withOwn(id -> id.equals("node3") ? List.of("limits.diskReserveBytes=" + (1L << 40)) : List.of())

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Needs a JVM of its own, because that of the tests has loaded everything. */
 class JsonLoadingTest {
     @Test
+    @Tag("medium")
     void a_node_starts_answers_and_stops_without_the_object_mapper(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve("node.json"), "{\"http\": {\"host\": \"127.0.0.1\", \"port\": 0}}");
         Path output = directory.resolve("output");

@@ -113,6 +113,7 @@ class NodeProofTest {
     }
 
     @Test
+    @Tag("medium")
     void a_clients_certificate_with_both_usages_is_no_node_whatever_becomes_of_its_account() {
         account("till", null, false);
         account("revoked", null, true);
@@ -141,6 +142,7 @@ class NodeProofTest {
     }
 
     @Test
+    @Tag("medium")
     void where_the_cluster_has_a_secret_no_certificate_alone_makes_a_new_node_and_refusals_name_their_cause() {
         Issued own = authority.node("node1");
         with(own, secret()).startUnmet("node1");

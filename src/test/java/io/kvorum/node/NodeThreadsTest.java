@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node is stopped and looked at by threads that are none of its own. */
+@Tag("medium")
 class NodeThreadsTest {
     private static final int ROUNDS = 3_000;
     private static final int PEERS = 6;

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,6 +40,7 @@ class OldDiskTest extends NodesTest {
     }
 
     @Test
+    @Tag("medium")
     void a_node_that_does_not_remember_its_starts_mints_under_another_actor_although_nobody_else_does()
             throws IOException {
         String actor = actorOfPut("node1", "before");

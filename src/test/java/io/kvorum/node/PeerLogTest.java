@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,6 +64,7 @@ class PeerLogTest extends NodesTest {
     }
 
     @Test
+    @Tag("medium")
     void every_member_says_who_the_members_are_when_one_joins() {
         nodes.join("node3", "node1");
 

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,6 +56,7 @@ class QuotaFileTest {
     }
 
     @Test
+    @Tag("medium")
     void quotas_follow_the_file_and_accounts_see_only_their_own() {
         TestAccounts accounts = new TestAccounts(directory.resolve("accounts.json"));
         String shop = accounts.bearer("shop", null, new Rights(List.of("shop/"), List.of("shop/"), false, false));

@@ -1,5 +1,6 @@
 package io.kvorum.node;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -119,6 +120,7 @@ class SickNodesTest {
     }
 
     @Test
+    @Tag("medium")
     void full_node_is_named_everywhere_and_leaves_the_load_balancer_only_while_the_others_are_healthy() {
         nodes.withOwn(id -> id.equals("node1") ? List.of(FULL_DISK) : List.of()).start(3);
         until(() -> get("node1", "/health/usable").body().contains("disk-full"));

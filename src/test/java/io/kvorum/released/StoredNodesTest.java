@@ -94,6 +94,7 @@ class StoredNodesTest {
 
     @ParameterizedTest
     @MethodSource("killedSingles")
+    @Tag("medium")
     void a_killed_node_is_converted_to_the_other_engine_and_back(StoredNodes stored) throws IOException {
         Release build = stored.build();
         stored.unpack(directory);

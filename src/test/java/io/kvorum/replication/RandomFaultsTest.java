@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.check.History;
@@ -48,6 +49,7 @@ class RandomFaultsTest {
             new QuorumSpec(5, 3, 3));
 
     @Test
+    @Tag("medium")
     void replicas_agree_after_healing_and_no_acknowledged_write_is_lost() {
         int[] done = new int[2];
         Seeds.forEach(CASES, (random, i) -> {

@@ -1,5 +1,6 @@
 package io.kvorum.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Threads;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Several threads give work to the disk thread, and one loop hears of it. Nothing but {@link DiskThread} guards the state. */
+@Tag("medium")
 class DiskWorkThreadsTest {
     private static final int GIVERS = 4;
     private static final int EACH = 5_000;

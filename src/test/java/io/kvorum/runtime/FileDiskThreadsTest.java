@@ -1,5 +1,6 @@
 package io.kvorum.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in one process that want one directory at one moment. */
+@Tag("medium")
 class FileDiskThreadsTest {
     private static final int ROUNDS = 200;
     private static final String HELD_HERE = "in use by another node in this process";

@@ -1,5 +1,6 @@
 package io.kvorum.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -221,6 +222,7 @@ class RocksTableTest extends TableContract {
     }
 
     @Test
+    @Tag("medium")
     void deletion_markers_that_scans_keep_passing_do_not_wait() throws IOException {
         int markers = 1 << 15;
         Table table = expectingCompaction(markers);

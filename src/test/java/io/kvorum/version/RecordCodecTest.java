@@ -1,5 +1,6 @@
 package io.kvorum.version;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,6 +54,7 @@ class RecordCodecTest {
     }
 
     @Test
+    @Tag("medium")
     void every_record_comes_back_as_it_was_and_is_written_the_same_again() {
         Seeds.forEach(5000, (random, i) -> {
             String key = RandomRecords.key(random);

@@ -1,5 +1,6 @@
 package io.kvorum.version;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -167,6 +168,7 @@ class VersionedTest {
     /** Comparing each with each would take many minutes. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("medium")
     void as_many_siblings_as_a_peer_can_send_are_taken_in_and_merged() {
         int count = 200_000;
         TreeMap<String, Long> context = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.kvorum.cli.backup;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.cli.backup.BackupJob.values;
 import static io.kvorum.cli.backup.FakeBackupPages.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -59,6 +60,7 @@ class PredecessorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"changed byte", "changed line with its checksum", "missing line", "missing end"})
+    @Tag("medium")
     void a_damaged_one_gives_a_full_backup_and_a_warning(String damage) throws IOException {
         cluster.fill(4_100, 4);
         cluster.pageKeys = 4_000;

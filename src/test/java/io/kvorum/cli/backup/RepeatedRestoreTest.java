@@ -1,5 +1,6 @@
 package io.kvorum.cli.backup;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
@@ -129,6 +130,7 @@ class RepeatedRestoreTest extends CliTest {
 
     @ParameterizedTest
     @CsvSource({"lww,false", "lww,true", "siblings,false", "siblings,true"})
+    @Tag("medium")
     void resuming_undoes_nothing_that_happens_to_restored_keys_after_the_comparison(
             String conflicts, boolean missingOnly) throws IOException {
         nodes.with("conflicts=" + conflicts).start(1);
@@ -231,6 +233,7 @@ class RepeatedRestoreTest extends CliTest {
 
     @ParameterizedTest
     @CsvSource({"a b c d,,key", "a b c,old,context", "a,old,context"})
+    @Tag("medium")
     void simultaneous_overwrites_leave_each_value_once(String saved, String old, String before) throws IOException {
         nodes.with("conflicts=siblings", "limits.siblings=4").start(1);
         save(List.of(entry("cart", saved.split(" ", -1))));

@@ -1,5 +1,6 @@
 package io.kvorum.cli.backup;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -164,6 +165,7 @@ class SetAsideRestoreTest extends CliTest {
     }
 
     @Test
+    @Tag("medium")
     void status_and_metric_show_a_file_from_before_the_start_until_it_is_discarded() throws IOException {
         start("lww");
         nodes.stop("node1");

@@ -138,6 +138,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void keys_and_values_of_every_kind_survive_an_export_and_a_backup() throws IOException {
         nodes.start(3);
         Path first = file("first", ODD);
@@ -239,6 +240,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void a_backup_that_is_not_whole_is_refused_before_anything_is_written() throws IOException {
         nodes.start(3);
         kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
@@ -264,6 +266,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void what_has_ended_in_a_file_does_not_delete_what_the_key_holds_today() throws IOException {
         nodes.start(3);
         kvorum("put", "lock:nightly", "today").succeeded();
@@ -289,6 +292,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void the_last_node_that_lives_gives_a_backup_and_an_export() throws IOException {
         nodes.with("quorum.n=3", "quorum.w=3", "quorum.r=2").start(3);
         kvorum("import", file("keys", lines(0, 20)).toString()).succeeded();
@@ -307,6 +311,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void a_partial_list_is_marked_in_every_form() throws IOException {
         nodes.with("quorum.n=3", "quorum.w=3", "quorum.r=2").start(3);
         kvorum("import", file("keys", lines(0, 2)).toString()).succeeded();
@@ -409,6 +414,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void siblings_survive_a_backup() throws IOException {
         nodes.with("conflicts=siblings").start(3);
         kvorum("put", "cart", "apple").succeeded();
@@ -426,6 +432,7 @@ class TransferCommandsTest {
     }
 
     @Test
+    @Tag("medium")
     void documents_keep_their_line_ends_however_little_a_batch_may_hold() throws IOException {
         nodes.with("conflicts=siblings", "limits.valueBytes=1024", "limits.batchBytes=32768")
                 .start(3);
@@ -486,6 +493,7 @@ class TransferCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lww", "siblings"})
+    @Tag("medium")
     void an_accident_is_undone_and_newer_writes_stay(String conflicts) throws IOException {
         nodes.with("conflicts=" + conflicts).start(3);
         kvorum("import", file("keys", lines(8, 13)).toString()).succeeded();

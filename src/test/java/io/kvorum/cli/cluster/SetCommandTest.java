@@ -1,5 +1,6 @@
 package io.kvorum.cli.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
@@ -194,6 +195,7 @@ class SetCommandTest extends CliTest {
     }
 
     @Test
+    @Tag("medium")
     void only_wait_asks_again_for_an_unknown_id_and_never_after_a_conflict() {
         node.failWith(FailureCode.MEMBER_CONFLICT);
         run("cluster", "set", "--members", "a", "--wait").failed(4, "member_conflict");

@@ -1,5 +1,6 @@
 package io.kvorum.cli.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
@@ -41,6 +42,7 @@ class WaitOptionTest extends CliTest {
     }
 
     @Test
+    @Tag("medium")
     void a_join_waits_until_every_member_holds_its_keys_by_the_new_list() {
         other.routeInTurn(
                 "GET /health",

@@ -1,5 +1,6 @@
 package io.kvorum.cli.keys;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
@@ -223,6 +224,7 @@ class KeyCommandsTest extends CliTest {
 
     @ParameterizedTest
     @EnumSource(FailureCode.class)
+    @Tag("medium")
     void every_failure_of_a_write_exits_as_documented(FailureCode code) {
         node.failWith(code);
         int exit = code == FailureCode.INTERNAL ? FailureCode.Exit.UNAVAILABLE : code.exitStatus();

@@ -1,5 +1,6 @@
 package io.kvorum.cli.keys;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
@@ -129,6 +130,7 @@ class ListCommandsTest extends CliTest {
     }
 
     @Test
+    @Tag("medium")
     void what_a_list_prints_is_taken_back_by_every_command() {
         put(ODD.toArray(String[]::new));
         List<String> words = run("list").succeeded().lines();

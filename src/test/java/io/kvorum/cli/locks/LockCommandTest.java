@@ -166,6 +166,7 @@ class LockCommandTest extends CliTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc and setsid")
+    @Tag("medium")
     void the_lock_is_held_for_a_background_job_but_not_for_daemons() throws Exception {
         // Where the tests themselves run under nohup, all processes inherit its mark, and only setsid makes a daemon.
         String nohup = Program.ignoresHangUps() ? "setsid" : "nohup";
@@ -196,6 +197,7 @@ class LockCommandTest extends CliTest {
 
     @ParameterizedTest
     @EnumSource(names = {"VOTERS_UNAVAILABLE", "LEVEL_NOT_REACHED"})
+    @Tag("medium")
     void it_waits_for_a_new_cluster(FailureCode why) {
         node.failWith(why);
         CompletableFuture<Outcome> waiting = CompletableFuture.supplyAsync(

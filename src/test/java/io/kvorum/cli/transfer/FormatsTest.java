@@ -1,5 +1,6 @@
 package io.kvorum.cli.transfer;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -187,6 +188,7 @@ class FormatsTest {
     }
 
     @Test
+    @Tag("medium")
     void a_first_line_whose_end_is_out_of_sight_is_not_misread_in_silence() throws IOException {
         String value = "\"" + "x".repeat(17 << 20) + "\"";
         assertThatThrownBy(() -> read("{\"value\":" + value + ",\"key\":\"long\"}\n"))

@@ -182,6 +182,7 @@ class RestoreRunTest {
     }
 
     @Test
+    @Tag("medium")
     void only_the_last_rounds_are_written_twice() {
         killAfter(KEYS - ROUND);
         int missing = KEYS - cluster.keys.size();
@@ -248,6 +249,7 @@ class RestoreRunTest {
     }
 
     @Test
+    @Tag("medium")
     void restored_keys_are_remembered_past_any_number_of_gaps_up_to_a_limit_of_lines() throws IOException {
         RestoredEntries restored = new RestoredEntries();
         long last = 2_200_000;

@@ -1,5 +1,6 @@
 package io.kvorum.client.failover;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,6 +63,7 @@ class FrozenEndpointTest {
     }
 
     @Test
+    @Tag("medium")
     void a_read_waits_at_its_last_endpoint_although_that_is_silent_too() {
         BlockingDeque<HttpServerRequest> reads = new LinkedBlockingDeque<>();
         Promise<Void> givenUp = Promise.promise();

@@ -1,5 +1,6 @@
 package io.kvorum.client.transport;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -98,6 +99,7 @@ class ReadRunsTest {
     }
 
     @Test
+    @Tag("medium")
     void concurrent_reads_go_to_one_node_and_each_run_chooses_anew() {
         List<String> nodes = nodesAtOnce(keys(FIRST + 20 * ReadRuns.READS), client::get);
 

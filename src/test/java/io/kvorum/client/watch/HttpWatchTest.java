@@ -1,5 +1,6 @@
 package io.kvorum.client.watch;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -211,6 +212,7 @@ class HttpWatchTest {
     }
 
     @Test
+    @Tag("medium")
     void a_paused_stream_holds_the_node_up_and_loses_nothing() {
         WatchStream stream = client.watch(APP).pause();
         HeardEvents heard = new HeardEvents(stream);

@@ -1,5 +1,6 @@
 package io.kvorum.http.batch;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -163,6 +164,7 @@ class BatchAnswerTest {
     }
 
     @Test
+    @Tag("medium")
     void no_more_items_begin_while_the_reader_takes_no_answers() {
         answering = true;
         Reads reads = new Reads(100_000);

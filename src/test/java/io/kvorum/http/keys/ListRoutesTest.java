@@ -1,5 +1,6 @@
 package io.kvorum.http.keys;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -167,6 +168,7 @@ class ListRoutesTest {
 
     /** What lies between the two is in the buffers of their sockets. */
     @Test
+    @Tag("medium")
     void a_stream_waits_for_a_slow_reader_and_ends_when_he_goes() {
         int pageBytes = 1 << 20;
         int maxAhead = 32;

@@ -286,6 +286,7 @@ class WatchRoutesTest {
     }
 
     @Test
+    @Tag("medium")
     void a_reader_that_does_not_read_is_given_no_more_and_cannot_hold_up_a_stop() {
         serve();
         WatchEvent large = put("app/a", text("v".repeat(1 << 20)));

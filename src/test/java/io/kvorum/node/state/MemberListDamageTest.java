@@ -1,5 +1,6 @@
 package io.kvorum.node.state;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,6 +103,7 @@ class MemberListDamageTest {
     }
 
     @Test
+    @Tag("medium")
     void salvage_sets_a_damaged_list_aside_and_claims_no_key_range_that_the_list_may_have_said_is_missing()
             throws IOException {
         for (String file : SOUND.keySet()) {

@@ -1,5 +1,6 @@
 package io.kvorum.node.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,6 +71,7 @@ class StoreWalksTest {
     }
 
     @Test
+    @Tag("medium")
     void a_page_joins_slices_while_they_are_quick_and_it_is_small() {
         hold(40_000, 20);
         int single = walk(key -> true).size();

@@ -234,6 +234,7 @@ class CleanupTest {
     }
 
     @Test
+    @Tag("medium")
     void a_silent_replica_is_asked_ever_more_rarely() {
         int[] asked = {0};
         nodes.failing.put("node3", FailureCode.UNAVAILABLE);
@@ -554,6 +555,7 @@ class CleanupTest {
     }
 
     @Test
+    @Tag("medium")
     void full_replica_keeps_only_what_it_lacks_and_later_passes_end_early() {
         fill(MANY_KEYS);
         List<String> given = own.keySet().stream().filter(key -> !isOwn(key)).toList();

@@ -1,5 +1,6 @@
 package io.kvorum.replication.purge;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.quorum.QuorumSpec;
@@ -176,6 +177,7 @@ class ExpiredRecordRulesTest {
 
     @ParameterizedTest
     @CsvSource({"3, 2", "3, 1", "3, 3", "5, 3", "2, 2"})
+    @Tag("medium")
     void nothing_comes_back_and_nothing_that_lasts_is_lost(int n, int w) {
         int[] forgotten = new int[1];
         Seeds.forEach(CASES, (random, i) -> {

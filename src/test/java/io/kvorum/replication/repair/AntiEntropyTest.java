@@ -1,5 +1,6 @@
 package io.kvorum.replication.repair;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Member;
@@ -258,6 +259,7 @@ class AntiEntropyTest {
     }
 
     @Test
+    @Tag("medium")
     void all_are_compared_again_after_a_day() {
         antiEntropy.start();
         time.advance(A_MINUTE);

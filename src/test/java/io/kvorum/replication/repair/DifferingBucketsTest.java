@@ -1,5 +1,6 @@
 package io.kvorum.replication.repair;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -100,6 +101,7 @@ class DifferingBucketsTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 5000000, 2, 2", "10000, 50000000, 2, 3", "30000, 50000000, 2, 6", "400000, 50000000, 2, 60"})
+    @Tag("medium")
     void few_scans_leave_few_records_for_each_missed_write(int writes, int keys, long maxPerWrite, int maxScans) {
         miss(writes, keys);
 

@@ -1,5 +1,6 @@
 package io.kvorum.replication.repair;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Backoff;
@@ -303,6 +304,7 @@ class HintedHandoffTest {
     }
 
     @Test
+    @Tag("medium")
     void large_records_are_bounded_by_their_bytes() {
         HintedHandoff hintedHandoff = hintedHandoff(10_000);
         String large = "x".repeat(8 << 20);

@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -334,6 +335,7 @@ class DiskEngineTest {
     }
 
     @Test
+    @Tag("medium")
     void power_may_go_at_any_operation_of_a_salvage_and_the_damaged_table_is_kept() {
         filled(ON_DISK);
         byte[] damaged = disk.files().get(TABLE);

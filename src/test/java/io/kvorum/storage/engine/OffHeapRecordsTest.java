@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,6 +63,7 @@ class OffHeapRecordsTest {
     }
 
     @Test
+    @Tag("medium")
     void a_full_store_uses_both_memories_but_for_its_allowance_for_gaps() {
         fill("k", 1_000);
 
@@ -72,6 +74,7 @@ class OffHeapRecordsTest {
     }
 
     @Test
+    @Tag("medium")
     void however_records_are_replaced_and_removed_they_are_found_and_keep_to_their_share_of_the_heap() {
         Random random = new Random(Seeds.seed());
         fill("k", 1_000);
@@ -102,6 +105,7 @@ class OffHeapRecordsTest {
 
     @ParameterizedTest
     @CsvSource({"1000, 0", "0, 100000", "1000, 100000", "30000, 40000"})
+    @Tag("medium")
     void the_used_memory_reaches_its_limit_exactly_when_writes_are_refused(int smallLength, int largeLength) {
         for (int i = 0; store.claimedMemory() < HEAP; i++) {
             assertThat(store.usedMemory()).isLessThan(store.memoryLimit());

@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
@@ -21,6 +22,7 @@ class StormTest {
     private FaultyDisk disk;
 
     @Test
+    @Tag("medium")
     void no_acknowledged_write_is_lost_and_no_refused_one_comes_back() {
         Seeds.forEach(150, (seeded, i) -> {
             random = seeded;

@@ -1,5 +1,6 @@
 package io.kvorum.storage.recovery;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
@@ -113,6 +114,7 @@ class PowerLossTest {
     }
 
     @Test
+    @Tag("medium")
     void nothing_acknowledged_is_lost_when_any_part_of_the_unsynced_survives() {
         Seeds.forEach(8, (random, i) -> {
             int likelihood = 1 + random.nextInt(9);

@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -221,6 +222,7 @@ class KeyListTest {
 
     /** Some of the stores have no room for an index, and some have it for a while. */
     @Test
+    @Tag("medium")
     void lists_what_a_sorted_map_lists_whatever_was_written_deleted_and_removed() {
         Seeds.forEach(50, (random, i) -> {
             MemoryStore any = new MemoryStore(random.nextLong(), with(i % 2 == 0 ? ALL : random.nextInt(60_000)));

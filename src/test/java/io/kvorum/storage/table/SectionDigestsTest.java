@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.ring.Sections;
@@ -38,6 +39,7 @@ class SectionDigestsTest {
     }
 
     @Test
+    @Tag("medium")
     void stores_that_hold_the_same_say_the_same_however_they_came_to_it() {
         Seeds.forEach(5, (random, i) -> {
             MemoryStore one = store(random.nextLong());

@@ -1,5 +1,6 @@
 package io.kvorum.storage.table;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,6 +52,7 @@ class StoreTest {
     }
 
     @Test
+    @Tag("medium")
     void what_is_held_is_what_was_put_last_and_not_removed() {
         Seeds.forEach(200, (random, i) -> {
             MemoryStore any =

@@ -1,5 +1,6 @@
 package io.kvorum.replication.paxos.voters;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.AcceptorState;
@@ -129,6 +130,7 @@ class ElectionTest {
     }
 
     @Test
+    @Tag("medium")
     void exactly_one_list_is_elected() {
         Seeds.forEach(500, (random, number) -> {
             Run run = new Run(random);

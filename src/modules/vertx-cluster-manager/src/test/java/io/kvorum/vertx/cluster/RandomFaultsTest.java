@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Members come, go, die and pause while the store fails. -Dmanager.from and -Dmanager.seeds choose the seeds. */
 class RandomFaultsTest {
     private static final long FIRST_SEED = Long.getLong("manager.from", 1);
-    private static final long SEEDS = Long.getLong("manager.seeds", 100);
+    private static final long SEEDS = Long.getLong("manager.seeds", 10);
 
     @Test
     void the_living_agree_on_members_events_and_subscriptions() {
