@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The arguments as they were typed. Java decodes them by the locale: under the C locale, the usual one in a container,
- * {@code put hello wörld} would store replacement characters, and under one of Latin-1 {@code wÃ¶rld}. On Linux the kernel
- * still has the bytes.
+ * Recovers the command-line arguments as they were typed. Java decodes them with the locale's charset. Under the C locale, which is usual
+ * in containers, {@code put hello wörld} would store replacement characters, and under Latin-1 {@code wÃ¶rld}. On Linux, the kernel still
+ * has the original bytes.
  */
 final class Arguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -21,9 +21,9 @@ final class Arguments {
     private Arguments() {}
 
     /**
-     * The arguments of {@code main}, read again as UTF-8 when they are that and the system allows it.
+     * Decodes the arguments of {@code main} again as UTF-8, if their bytes are available and valid.
      *
-     * @throws CliException when Java could not read one, and nobody else can
+     * @throws CliException if an argument is valid neither in the locale's charset nor in UTF-8
      */
     static String[] asTyped(String[] args) {
         try {
@@ -35,7 +35,7 @@ final class Arguments {
         }
     }
 
-    /** Two keys with other bytes in the same places would become one. */
+    /** Rejects undecodable arguments, because replacement characters would turn different keys into the same key. */
     static void requireReadable(String[] args, byte[] commandLine) {
         List<String> all = split(commandLine);
         int first = all.size() - args.length;
@@ -52,8 +52,8 @@ final class Arguments {
     }
 
     /**
-     * The arguments from a kernel command line: the last ones of it, each ended by a zero byte. Left as they are when the
-     * command line is not theirs after all.
+     * Takes the arguments from the end of the kernel's command line, in which a zero byte terminates each one. Returns {@code args}
+     * unchanged if the command line does not match them.
      */
     static String[] repaired(String[] args, byte[] commandLine) {
         List<String> all = split(commandLine);
@@ -62,7 +62,7 @@ final class Arguments {
         }
         String[] typed = all.subList(all.size() - args.length, all.size()).toArray(String[]::new);
         for (int i = 0; i < args.length; i++) {
-            // What a locale makes of other bytes is its own affair, but ASCII is the same in all of them.
+            // Only ASCII arguments can be compared, because they decode the same in every locale.
             if (typed[i] == null || ((isAscii(typed[i]) || isAscii(args[i])) && !typed[i].equals(args[i]))) {
                 return args;
             }

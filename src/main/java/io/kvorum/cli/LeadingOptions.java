@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
 
-/** Lets the options of {@link Target} stand before the command, as in {@code kvorum --server kv1:8080 get hello}. */
+/** Allows the options of {@link Target} before the command, as in {@code kvorum --server kv1:8080 get hello}. */
 final class LeadingOptions {
-    /** Each takes one value. */
+    /** Each of these options takes one value. */
     static final Set<String> NAMES =
             Set.of("--server", "--timeout", "--retry-writes", "--cacert", "--cert", "--cert-key", "--token-file");
 
     private LeadingOptions() {}
 
-    /** The first word that is neither such an option nor its value; empty text when there is none. */
+    /** The first word after the leading options and their values, or an empty string if there is none. */
     static String firstWordBehind(String[] args) {
         int at = 0;
         while (at < args.length && NAMES.contains(args[at].split("=", 2)[0])) {
@@ -24,7 +24,7 @@ final class LeadingOptions {
         return at < args.length ? args[at] : "";
     }
 
-    /** The same words with those options behind the command, which is where the parser knows them. */
+    /** Moves the leading options after the command, where the parser expects them. */
     static String[] behindCommand(CommandLine root, String[] args) {
         List<String> words = new ArrayList<>();
         List<String> options = new ArrayList<>();
@@ -42,7 +42,7 @@ final class LeadingOptions {
                 break;
             }
         }
-        // Help asks no node. And where the command is missing or mistyped, the error should be about that.
+        // Help needs no connection options. If the command is missing or mistyped, the error should say so.
         if (command.getSubcommands().isEmpty() && !command.getCommandSpec().helpCommand()) {
             words.addAll(options);
         }

@@ -49,7 +49,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The entry point of the jar: a server and the command line that talks to one. */
+/** The jar's entry point, for both the server and the command-line client. */
 public final class Main {
     private static final String SERVER = "server";
     private static final int HELP_WIDTH = 80;
@@ -77,7 +77,7 @@ public final class Main {
             System.setProperty("io.netty.transport.noNative", "true");
         }
         Console console = console();
-        // Beyond ASCII a server is only told names of files, and those Java writes by the locale as it read them.
+        // A server's only non-ASCII arguments are file names, which Java encodes with the charset that decoded them.
         try {
             String[] typed = isServer(args) ? args : Arguments.asTyped(args);
             System.exit(
@@ -89,9 +89,9 @@ public final class Main {
     }
 
     private static Console console() {
-        // The colours of a help text are control characters too, which a terminal would be shown as text.
+        // Colour codes are control characters, so the terminal guard would display them as text.
         System.setProperty("picocli.ansi", "false");
-        // Not System.out: its charset is the locale's, and a value is written byte for byte.
+        // System.out uses the locale's charset, but values must be written byte for byte.
         Console console = Console.of(
                 System.in,
                 Terminal.guarded(new StandardOutput()),
@@ -101,13 +101,13 @@ public final class Main {
     }
 
     /**
-     * A client command lives for one request: it needs no logging (a failure is one line on stderr, and a library's
-     * warning would be a second) and resolves names as the system does. Together that is a third of its start-up time.
+     * Turns off logging and the DNS resolver of Vert.x, which together take a third of a client command's startup time. A failure should
+     * also be a single line on stderr, without warnings from libraries.
      */
     static void startLightly() {
         System.setProperty("slf4j.provider", NOP_FallbackServiceProvider.class.getName());
         System.setProperty("slf4j.internal.verbosity", "ERROR");
-        // Where SLF4J leads nowhere, Vert.x and Netty turn to the JDK's own logging, which prints warnings.
+        // With SLF4J disabled, Vert.x and Netty fall back to the JDK's logging, which prints warnings.
         LogManager.getLogManager().reset();
         System.setProperty("vertx.disableDnsResolver", "true");
         // A watch or a lock must follow a node to its new address.
@@ -138,19 +138,19 @@ public final class Main {
         return args.length > 0 && args[0].equals(SERVER);
     }
 
-    /** Without the other commands, whose options are found by reflection: that takes a twentieth of a restart. */
+    /** Builds a parser for {@code server} alone. Reflecting on the other commands' options takes a twentieth of a restart. */
     private CommandLine serverCommandLine(Console console) {
         CommandLine root = new CommandLine(new Root()).addSubcommand(new ServerCommand(console, launcher));
         describe(root);
         return root;
     }
 
-    /** With all commands. */
+    /** Builds a parser for all commands. */
     CommandLine commandLine(Console console) {
         return commandLine(console, commands(console));
     }
 
-    /** With only the command that the arguments name: finding the options of all others takes a third of a short command's time. */
+    /** Builds a parser for the named command alone. Reflecting on all the others takes a third of a short command's time. */
     private CommandLine commandLineFor(Console console, String[] args) {
         String name = LeadingOptions.firstWordBehind(args);
         List<Object> named = commands(console).stream()
@@ -239,7 +239,7 @@ public final class Main {
         return root;
     }
 
-    /** What every command has: {@code --help}, and a heading for the exit statuses that it lists itself. */
+    /** Adds what all commands share: {@code --help} and the help headings. Each command lists its own exit statuses. */
     private static void describe(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         spec.usageMessage().exitCodeListHeading("%nExit status:%n");

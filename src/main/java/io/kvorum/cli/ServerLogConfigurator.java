@@ -6,14 +6,15 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import io.kvorum.cli.server.Logging;
 
 /**
- * Keeps Logback from reading its XML configuration in a process of the {@code server} command, which {@link Logging#configure}
- * would undo at once: parsing it takes a twentieth of a restart. Any other process, one of an embedding application above
- * all, is configured as if this were not here. Found as a service, called by Logback when the first logger is asked for.
+ * Keeps Logback from reading its XML configuration in a {@code server} process. Parsing it takes a twentieth of a restart, and
+ * {@link Logging#configure} replaces the result anyway. Other processes, such as embedding applications, are not affected.
+ *
+ * <p>Logback loads this class as a service when the first logger is requested.
  */
 public final class ServerLogConfigurator extends ContextAwareBase implements Configurator {
     private static volatile boolean server;
 
-    /** From now on this is the process of a server. */
+    /** Marks this process as a server. */
     static void expectServer() {
         server = true;
     }

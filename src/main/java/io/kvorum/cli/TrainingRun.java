@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the usual commands against a node of its own, so that the JVM loads their classes. {@code bin/kvorum} makes its
- * class archive from the list of them. It reads no {@code KVORUM_} variables, so it never touches a real cluster.
+ * Runs the usual commands against a private node, so that the JVM loads their classes. {@code bin/kvorum} builds its class archive from
+ * those classes. The run ignores {@code KVORUM_} variables, so it never touches a real cluster.
  */
 public final class TrainingRun {
     private static final List<String> COMMANDS = List.of(
@@ -41,7 +41,7 @@ public final class TrainingRun {
     private TrainingRun() {}
 
     /**
-     * Ends the process, with status 0 unless the node did not start.
+     * Runs the commands and exits, with status 0 unless the node did not start.
      *
      * @param args a directory for the node's data
      */

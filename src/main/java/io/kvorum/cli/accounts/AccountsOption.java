@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** The file of accounts that a {@code token} command works on. */
+/** The accounts file that a {@code token} command works on. */
 final class AccountsOption {
     private static final String VARIABLE = "KVORUM_ACCESS_ACCOUNTS_FILE";
     private static final String DEFAULT = "accounts.json";
@@ -67,7 +67,7 @@ final class AccountsOption {
         }
     }
 
-    /** An empty file has no accounts: somebody made it beforehand, to give it its owner. */
+    /** Reads the accounts. An empty file is valid, because an operator may create it in advance to set its owner. */
     static Accounts read(NamedFile file) {
         if (Files.notExists(file.path())) {
             throw new IllegalArgumentException("The accounts file " + file.path()
@@ -81,7 +81,7 @@ final class AccountsOption {
         }
     }
 
-    /** Adds or replaces one account, which is chosen while no other command can change the file. */
+    /** Adds or replaces one account. {@code choice} runs while the file is locked against other commands. */
     static void change(NamedFile file, Console console, Function<Accounts, Account> choice) {
         FileFailures.named("Updating", file.path().toString(), () -> {
             try (FileReplacement replacement = FileReplacement.locked(file.path(), PATIENCE)) {
@@ -92,7 +92,7 @@ final class AccountsOption {
         file.exposure().ifPresent(warning -> console.tell("warning: " + warning));
     }
 
-    /** Who runs the command, for the trail. */
+    /** The user who runs the command, for the audit trail. */
     static String user(Console console) {
         String user = System.getProperty("user.name");
         String behind = console.env().getOrDefault("SUDO_USER", "");

@@ -108,7 +108,7 @@ public final class TokenCommand {
             return account.commonName() == null ? "token" : quoted("CN=" + account.commonName());
         }
 
-        /** A prefix must not pass for another right, column or row. */
+        /** Quotes text that could otherwise be mistaken for another permission, column or row. */
         private static String quoted(String text) {
             return text.matches("[^\\s,\"]*") ? text : Json.encode(text);
         }

@@ -142,7 +142,7 @@ public final class TokenCreateCommand implements Runnable {
         }
     }
 
-    /** An account that has ended keeps its subject, whose JWTs would otherwise get the rights that they claim. */
+    /** A revoked or expired account keeps its subject, whose JWTs would otherwise get the permissions that they claim. */
     private void requireFreeSubject(Accounts before, Account account) {
         Account other = jwtSubject == null ? null : before.ofJwtSubject(jwtSubject);
         if (other != null && !other.name().equals(name) && !other.name().equals(account.retiredName())) {
@@ -200,7 +200,7 @@ public final class TokenCreateCommand implements Runnable {
         return all ? Rights.ALL : named;
     }
 
-    /** Null for never. */
+    /** The account's expiry time, or null if it never expires. */
     private Instant end(long now) {
         String text = expires.strip();
         if (text.matches("(?i)never|none")) {
@@ -208,7 +208,7 @@ public final class TokenCreateCommand implements Runnable {
         }
         Instant end;
         try {
-            // A bare number is refused: days would be meant, and elsewhere it is seconds.
+            // A bare number is rejected: the user probably means days, but elsewhere it means seconds.
             end = text.matches("(?i).*[smhdw]")
                     ? Instant.ofEpochMilli(
                                     now + ExpiryText.ttl("--expires", text).millis())

@@ -12,9 +12,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the name, the first line and the last line of a backup say.
+ * A backup's metadata, taken from its file name and its first and last lines.
  *
- * @param header null when the file cannot be read
+ * @param header null if the file cannot be read
  */
 record Backup(Path file, Instant began, BackupHeader header, long keys) {
     static Backup read(Path file, Instant began) {

@@ -109,11 +109,11 @@ public final class BackupCommand extends ClientCommand {
                     + " the backup as partial. Never overwrites a file.")
     private boolean partial;
 
-    /** Of the backup that was written. */
+    /** Whether the written backup is partial. */
     private boolean incomplete;
 
     private long written;
-    /** With {@code --dir}. */
+    /** The backup that {@code --dir} added; null until then. */
     private Backup added;
 
     private Future<Long> expectedKeys = Future.failedFuture("not estimated yet");
@@ -168,7 +168,7 @@ public final class BackupCommand extends ClientCommand {
         if (count < 1) {
             throw usage("--keep must be at least 1, got " + count);
         }
-        // Also before the run, so that a job which never succeeds has a metric to alert on.
+        // Metrics are also written before the run, so that a job that never succeeds has a metric to alert on.
         writeMetrics();
         askOften(r.applied(
                 this::quorum,
@@ -184,8 +184,10 @@ public final class BackupCommand extends ClientCommand {
     }
 
     /**
-     * Broken monitoring must not cost a backup. The time does not come from the directory, where another cluster's backups would hide that
-     * this job fails. Before the run, only a missing file is written.
+     * Writes the metrics file. A failure is only a warning, because broken monitoring must not prevent a backup.
+     *
+     * <p>Before the run, only a missing or empty file is written. The timestamp does not come from the directory, where another cluster's
+     * backups could hide this job's failures.
      */
     private void writeMetrics() {
         if (metricsFile == null) {
@@ -233,7 +235,11 @@ public final class BackupCommand extends ClientCommand {
         void take(NewBackup backup) throws IOException;
     }
 
-    /** @param goOn what to do when it ends too early, a sentence */
+    /**
+     * Writes one backup to the destination.
+     *
+     * @param goOn a sentence that tells the user what to do after an interruption
+     */
     private void backUp(ClusterCalls cluster, String goOn, Destination destination) throws IOException {
         cluster.whenPartial(() -> {
             throw new CliException(
@@ -279,14 +285,14 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    /** A count lists all keys without regard to the rate limit, which is only worth it for somebody who watches the bar. */
+    /** Estimates the number of keys. Counting lists them all and ignores the rate limit, so it is done only for a visible progress bar. */
     private void expect(ClusterCalls cluster, OptionalLong formerKeys) {
         expectedKeys = formerKeys.isPresent()
                 ? Future.succeededFuture(formerKeys.getAsLong())
                 : cluster.estimateKeys(prefix, console().watched() && !partial);
     }
 
-    /** NaN while the number of keys is unknown. There may be more than expected, so it stays below 1. */
+    /** The fraction done, or NaN while the total is unknown. It stays below 1, because there may be more keys than expected. */
     private double share(long keys) {
         return expectedKeys.succeeded() ? Math.min(0.99, keys / (expectedKeys.result() + 1.0)) : Double.NaN;
     }

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A directory of backups that are named by the time at which they began. A file gets such a name only after it was read back whole,
- * and older ones are removed only after that. Files with other names are left alone.
+ * A directory of backups, each named after its start time. A file gets its name only after it has been read back in full, and only then are
+ * older backups removed. Files with other names are left alone.
  */
 final class BackupDirectory {
     private static final String LOCK = ".kvorum.lock";
@@ -46,7 +46,7 @@ final class BackupDirectory {
         return new BackupDirectory(TypedPath.of(typed), Instant.ofEpochMilli(new SystemClock().wallMillis()));
     }
 
-    /** The backup that an argument means: a directory stands for its newest, unless that choice is doubtful. */
+    /** Resolves an argument to a backup file. A directory means its newest backup, and is rejected if that choice is ambiguous. */
     static String resolve(String typed, Console console) throws IOException {
         if (!isDirectory(typed)) {
             return typed;
@@ -118,7 +118,7 @@ final class BackupDirectory {
         return all.stream().filter(candidates::contains).toList();
     }
 
-    /** Oldest first. A backup that a wrong clock dated in the future counts as old, or it would pass for the newest until then. */
+    /** Lists the backups, oldest first. A backup dated in the future counts as old, so that a wrong clock cannot make it the newest. */
     List<Backup> list() throws IOException {
         List<Backup> backups = new ArrayList<>();
         for (Path file : files()) {
@@ -130,7 +130,7 @@ final class BackupDirectory {
         return backups;
     }
 
-    /** A backup that somebody has run gzip on was renamed by that, which exempts it from rotation. */
+    /** Whether a user ran gzip on the backup. That counts as renaming it, which exempts it from rotation. */
     private static boolean isCompressedByUser(Path file) {
         try (FileChannel channel = FileChannel.open(file)) {
             return GzipBlocks.isOtherGzip(channel);
@@ -142,9 +142,9 @@ final class BackupDirectory {
     /**
      * Adds a backup, and then removes older ones of its {@linkplain BackupSeries series}.
      *
-     * @param keep how many stay, the new one included
-     * @param tell also hears what goes wrong once the backup is there. If that were a failure, a scheduler's retries would replace days of
-     *     history within minutes
+     * @param keep how many backups to keep, including the new one
+     * @param tell receives messages, including errors that occur after the backup is complete. If those failed the command, a scheduler's
+     *     retries would replace days of history within minutes
      */
     Backup add(NewBackup backup, int keep, Consumer<String> tell) throws IOException {
         try (FileChannel lock = openLock()) {
@@ -163,7 +163,7 @@ final class BackupDirectory {
 
     private BackupName nextName(List<Backup> older, boolean isCompressed) throws IOException {
         Instant latest = latest(older.stream());
-        // Two runs within a second need two names, in their order.
+        // Two runs within one second need distinct names that sort in order.
         Instant began = now.isAfter(latest) ? now : latest.plusSeconds(1);
         // A backup that is unfinished or dated in the future may have this name, and be another cluster's.
         Set<Instant> taken = files().stream()
@@ -186,7 +186,7 @@ final class BackupDirectory {
         }
     }
 
-    /** The system frees this lock when a run is killed, so the next run needs nobody's help. */
+    /** The operating system releases this lock when a run is killed, so no manual cleanup is needed. */
     private static void acquire(FileChannel lock) throws IOException {
         String busy = "another backup is being written to this directory";
         try {

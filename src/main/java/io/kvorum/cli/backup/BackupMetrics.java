@@ -8,13 +8,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 
-/** Tells Prometheus how old the newest backup is, by a file for the textfile collector of node_exporter. */
+/** Reports the time of the newest backup to Prometheus, through node_exporter's textfile collector. */
 final class BackupMetrics {
     private static final String LAST_SUCCESS = "kvorum_backup_last_success_timestamp_seconds";
 
     private BackupMetrics() {}
 
-    /** @param directory as it was typed. With the prefix it tells the jobs of one machine apart */
+    /**
+     * Replaces the metrics file.
+     *
+     * @param directory the directory as typed. Together with the prefix, it distinguishes the jobs on one machine
+     */
     static void write(Path file, String directory, String prefix, Instant lastSuccess) throws IOException {
         String labels = label("directory", directory) + (prefix.isEmpty() ? "" : "," + label("prefix", prefix));
         boolean isNew = !Files.exists(file);

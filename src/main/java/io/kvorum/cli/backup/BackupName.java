@@ -26,7 +26,7 @@ record BackupName(Instant began, boolean isCompressed) {
                 && parse(withoutPart(file)).isPresent();
     }
 
-    /** The name that a file for which {@link #isPart} holds will get. */
+    /** The final name of an unfinished backup. The file must satisfy {@link #isPart}. */
     static BackupName ofPart(Path file) {
         return parse(withoutPart(file)).orElseThrow();
     }

@@ -5,15 +5,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The backups of one cluster and prefix: which of them retention removes, and which a restore could mean.
+ * The backups of one cluster and prefix. Decides which of them have expired, and which are candidates for a restore.
  *
- * <p>A cluster that lost all its disks has a new id, and so begins a new series. One that lost keys in another way, as by a mistaken
- * delete, continues its series, and only the number of keys shows the loss.
+ * <p>A cluster that lost all its disks has a new id, so it starts a new series. After any other loss, such as a mistaken delete, the series
+ * continues, and only the key count shows the loss.
  */
 final class BackupSeries {
     private final List<Backup> newestFirst;
 
-    /** The series of a readable backup among all those of a directory, which come oldest first. */
+    /** Selects the series of a readable backup from all backups in its directory, given oldest first. */
     BackupSeries(Backup member, List<Backup> all) {
         newestFirst = new ArrayList<>(all);
         newestFirst.removeIf(other ->
@@ -21,7 +21,7 @@ final class BackupSeries {
         Collections.reverse(newestFirst);
     }
 
-    /** What retention removes. Backups of unknown origin may be of several clusters, so they all stay. */
+    /** The backups to remove. Backups of unknown origin are all kept, because they may come from several clusters. */
     List<Backup> expired(int keep) {
         List<Backup> spared = beforeLosses(keep);
         return newestFirst.stream()
@@ -30,7 +30,7 @@ final class BackupSeries {
                 .toList();
     }
 
-    /** The newest backup, and then those from before a loss that it has not made up for. */
+    /** The newest backup, followed by the last backup before each loss if that one has more keys. */
     List<Backup> candidates() {
         Backup newest = newestFirst.get(0);
         List<Backup> candidates = new ArrayList<>(List.of(newest));

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Option;
 
-/** The flags of {@code import} that say how a table is read. */
+/** The CSV options of {@code import}. */
 final class CsvFlags {
     @Option(
             names = "--key-column",
@@ -45,7 +45,7 @@ final class CsvFlags {
             description = "Whether to trim or keep spaces around unquoted cells.")
     private Spaces spaces;
 
-    /** Whether the heading of the TTLs says that they are milliseconds, as Redis's PTTL does. */
+    /** Whether the name of the TTL column implies milliseconds, as Redis's PTTL does. */
     boolean namesTtlInMillis() {
         return ttl != null && ttl.strip().matches("(?i)pttl|.*(ttl|[^a-z])(ms|millis|milliseconds)[^a-z]?");
     }

@@ -5,8 +5,8 @@ import io.kvorum.cli.terminal.Console;
 import picocli.CommandLine.Option;
 
 /**
- * {@code --discover} of the commands that write many keys. It is off by default, because advertised addresses bypass a
- * proxy, and those of a cluster on cloned disks may lead to the original, which has the same id.
+ * The {@code --discover} option of the commands that write many keys. It is off by default, because advertised addresses bypass a proxy. On
+ * cloned disks, they may also lead to the original cluster, which has the same id.
  */
 final class DiscoverOption {
     @Option(

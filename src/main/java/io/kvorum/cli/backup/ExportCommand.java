@@ -108,7 +108,7 @@ public final class ExportCommand extends ClientCommand {
         }
     }
 
-    /** No error, for such keys may have been written since the export began. */
+    /** Warns of keys that sort before the resumed file's first key. This is not an error, because they may be newer than the export. */
     private void warnOfEarlierKeys(ClusterCalls cluster, String first) throws IOException {
         String firstNow = ExportRun.firstKey(cluster, prefix);
         if (firstNow != null && Utf8.compare(firstNow, first) < 0) {
@@ -124,7 +124,7 @@ public final class ExportCommand extends ClientCommand {
 
     private long export(ClusterCalls cluster, String after, Sink sink) throws IOException {
         cluster.whenPartial(() -> console().tell("warning: only the keys that this account can read are exported"));
-        // How many came before, a resumed export does not know.
+        // A resumed export does not know how many keys the file already has.
         Future<Long> total =
                 console().watched() && after == null ? cluster.count(prefix) : Future.failedFuture("not counted");
         String goOn = file.equals(STANDARD_OUTPUT)

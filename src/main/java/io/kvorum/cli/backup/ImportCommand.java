@@ -105,7 +105,7 @@ public final class ImportCommand extends ClientCommand {
                 ImportRun run = Writing.write(
                         cluster, console(), input, items, Mode.PUT, "It is safe to run the same command again");
                 if (run.foundNothing()) {
-                    // No failure, because the export of an empty cluster is an empty file.
+                    // This is not an error, because exporting an empty cluster produces an empty file.
                     console()
                             .tell("warning: " + Input.name(file)
                                     + " contains no keys. Check the command that produced the data");

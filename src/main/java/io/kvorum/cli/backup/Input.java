@@ -12,7 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * What a command reads to its end, and how far it is.
+ * A command's input stream, with its read progress.
  *
  * @param file null for a pipe or a device, which has no length
  */
@@ -39,7 +39,7 @@ record Input(InputStream stream, FileChannel file) implements AutoCloseable {
         return typed.equals(STANDARD_INPUT);
     }
 
-    /** For a sentence. */
+    /** The input's name for use in messages. */
     static String name(String typed) {
         if (typed.isEmpty()) {
             return "\"\"";
@@ -47,7 +47,7 @@ record Input(InputStream stream, FileChannel file) implements AutoCloseable {
         return isStandardInput(typed) ? "standard input" : typed;
     }
 
-    /** How much has been read, from 0 to 1; NaN when nobody knows. */
+    /** The fraction read so far, from 0 to 1, or NaN if unknown. */
     double part() {
         try {
             return file == null ? Double.NaN : (double) file.position() / file.size();

@@ -15,11 +15,11 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Writes a backup to a file that the user has named. What an interrupted run has left becomes its {@link Predecessor}, and is not appended
- * to: whoever stops an application and then runs the command again expects a backup of its last writes.
+ * Writes a backup to a file that the user has named. An interrupted run's file serves as the {@link Predecessor}, but is never appended to.
+ * A user who stops an application and reruns the command expects the backup to include the last writes.
  */
 final class NamedBackup {
-    /** Frees the usual name. Both files stay if this run is interrupted too, and the next one uses the longer. */
+    /** The suffix that moves an unfinished file out of the way. If this run is interrupted too, the next one uses the longer file. */
     private static final String SET_ASIDE = ".old";
 
     private final NewBackup backup;

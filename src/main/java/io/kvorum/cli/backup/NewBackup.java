@@ -13,16 +13,16 @@ import java.util.OptionalLong;
 /**
  * A backup that is about to be written.
  *
- * @param hasVersions whether it can use a predecessor
- * @param reading hears of the progress while a predecessor is read, or its own file is verified
+ * @param hasVersions whether the cluster reports versions, which are needed to use a predecessor
+ * @param reading receives the progress while a predecessor is read or the new file is verified
  */
 record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions, Pace reading, Content content) {
     /** Where the keys come from. */
     interface Content {
         /**
-         * Writes all keys, and the end of the backup.
+         * Writes all keys and the backup's last line.
          *
-         * @param formerKeys how many keys the backup before had
+         * @param formerKeys the number of keys in the previous backup
          */
         void writeTo(BackupWriter backup, Predecessor predecessor, OptionalLong formerKeys) throws IOException;
     }
@@ -32,8 +32,8 @@ record NewBackup(BackupHeader header, boolean isCompressed, boolean hasVersions,
     }
 
     /**
-     * Writes a file, and closes the predecessor. If the cluster fails, the keys so far stay for the next run. After an
-     * {@link IOException} nothing stays, because the disk may be full, or the file may hold what it should not.
+     * Writes the file and closes the predecessor. If the cluster fails, the partial file is kept for the next run. After an
+     * {@link IOException} it is not kept, because the disk may be full or the contents wrong.
      */
     void fill(FileReplacement file, Predecessor predecessor, OptionalLong formerKeys) throws IOException {
         BackupWriter backup = beginIn(file.stream());

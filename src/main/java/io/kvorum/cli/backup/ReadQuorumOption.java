@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** {@code --r} of the commands that copy all keys out of a cluster. */
+/** The {@code --r} option of the commands that copy all keys out of a cluster. */
 final class ReadQuorumOption {
     @Option(
             names = "--r",
@@ -20,10 +20,10 @@ final class ReadQuorumOption {
     private String text;
 
     /**
-     * The work, with its pages read under this quorum. Where too few replicas answer, its failure gives advice.
+     * Wraps the work so that it reads pages with this quorum. Without the option, a quorum failure gets advice appended.
      *
-     * @param parser reads what was typed
-     * @param advice names the option that helps then
+     * @param parser parses the option's value
+     * @param advice names the option that helps when too few replicas respond
      */
     Consumer<ClusterCalls> applied(Function<String, QuorumLevel> parser, String advice, Consumer<ClusterCalls> work) {
         QuorumLevel r = parser.apply(text);

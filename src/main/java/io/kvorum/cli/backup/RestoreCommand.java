@@ -158,7 +158,7 @@ public final class RestoreCommand extends ClientCommand {
 
     private void requireResumable() {
         if (!Input.isStandardInput(file) && (file.isEmpty() || !Files.exists(TypedPath.of(file)))) {
-            // Opening it says what is wrong.
+            // Opening the file will report the error.
             return;
         }
         if (!isFile(file)) {
@@ -202,7 +202,7 @@ public final class RestoreCommand extends ClientCommand {
                 .run(cluster, input, dryRun, asSiblings);
     }
 
-    /** A pipe can be read only once, so its lines are checked as they are written. */
+    /** Verifies a file before anything is restored. A pipe can be read only once, so it is verified during the restore. */
     private void verify(String source, RestoreProgress passes) throws IOException {
         if (!isFile(source)) {
             return;
@@ -232,7 +232,7 @@ public final class RestoreCommand extends ClientCommand {
         }
         String summary = dryRun ? Writing.forecast(run, scope, missingOnly) : "restored " + Writing.outcome(run, scope);
         console().println(summary + coverage(run, backup, scope));
-        // A pipe tells it only at its end.
+        // With a pipe, this is known only after the last line.
         if (backup.isIncomplete() && !partial) {
             throw CliException.incomplete("The backup is partial");
         }

@@ -18,16 +18,16 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * One run that writes a backup into a {@link BackupDirectory}. Its {@link Predecessor} consists of what interrupted runs have left, and of
- * the newest complete backup of the same keys. It says why if it cannot use one of them.
+ * One run that writes a backup into a {@link BackupDirectory}. Its {@link Predecessor} consists of the files of interrupted runs and the
+ * newest complete backup of the same keys. A warning explains why any of these cannot be used.
  *
- * <p>It never appends to an unfinished backup, which lacks the writes that were acknowledged after its run.
+ * <p>The run never appends to an unfinished backup, which lacks the writes acknowledged since its interruption.
  */
 final class ScheduledBackup {
     /** How long the unfinished backup of another job is left alone. Covers the retries of a scheduler. */
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
-    /** Each can be as large as a backup. */
+    /** Limits disk use, because each unfinished file can be as large as a complete backup. */
     private static final int MAX_UNFINISHED = 2;
 
     private final NewBackup backup;

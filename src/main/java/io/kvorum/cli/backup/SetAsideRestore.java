@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What {@code restore} does with a set-aside file: it writes the chosen keys, and replaces no value. */
+/** Restores the chosen keys of a set-aside file, without replacing any value. */
 final class SetAsideRestore {
     private final Console console;
     private final String prefix;

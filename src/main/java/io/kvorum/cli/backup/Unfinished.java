@@ -48,7 +48,7 @@ record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) 
         return header != null && header.hasSameKeysAs(backup.header());
     }
 
-    /** Why it cannot be the predecessor of a backup that this user writes. */
+    /** The reason, if any, why this file cannot be the predecessor of a backup that the user writes. */
     Optional<String> obstacle(NewBackup backup, UserPrincipal user) throws IOException {
         // In a shared directory, anybody could have put forged values there.
         return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(user)
@@ -56,7 +56,7 @@ record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) 
                 : Optional.of("it belongs to another user");
     }
 
-    /** Why it cannot be the predecessor of a backup, whoever owns it. */
+    /** The reason, if any, why this file cannot be the backup's predecessor, regardless of its owner. */
     Optional<String> obstacle(NewBackup backup) {
         if (!hasSameKeysAs(backup)) {
             return Optional.of(difference(backup));
@@ -75,7 +75,7 @@ record Unfinished(Path file, BackupHeader header, long bytes, Instant modified) 
                 : "it may be of another cluster";
     }
 
-    /** Deletes it, and says so unless it was empty. */
+    /** Deletes the file, with a warning unless it was empty. */
     void discard(String reason, Consumer<String> tell) throws IOException {
         Files.deleteIfExists(file);
         if (bytes > 0) {

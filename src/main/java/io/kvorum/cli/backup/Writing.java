@@ -13,16 +13,16 @@ import io.kvorum.runtime.SystemClock;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** What import and restore have in common: keys from a file into a cluster, and what became of them. */
+/** Writes keys from a file to a cluster and reports the outcome, for both import and restore. */
 public final class Writing {
     private Writing() {}
 
-    /** So many of them in words. */
+    /** Formats a count, such as "1 key" or "5 keys". */
     public static String keys(long count) {
         return count == 1 ? "1 key" : count + " keys";
     }
 
-    /** Goes on after "keys"; empty for the empty prefix. */
+    /** The phrase that follows "keys" in a message; empty if there is no prefix. */
     static String under(String prefix) {
         return prefix.isEmpty() ? "" : " with the prefix \"" + prefix + "\"";
     }
@@ -53,8 +53,8 @@ public final class Writing {
     /**
      * Writes all keys.
      *
-     * @param goOn what to do when it ends too early, a sentence
-     * @return the run, which has counted them
+     * @param goOn a sentence that tells the user what to do after an interruption
+     * @return the finished run, with its counts
      */
     static ImportRun write(ClusterCalls cluster, Console console, Input input, Items items, Mode mode, String goOn)
             throws IOException {
@@ -76,7 +76,7 @@ public final class Writing {
         }
     }
 
-    /** An application may have resolved such a key's siblings to one of them, so only the user can decide. */
+    /** Warns of keys that have only some of the file's siblings. An application may have resolved them, so only the user can decide. */
     static void warnOfMissingSiblings(ImportRun run, Consumer<String> warn, String remedy) {
         if (run.incomplete() > 0) {
             warn.accept("kept " + keys(run.incomplete()) + " with only some of the file's siblings (concurrent values)."
@@ -84,7 +84,7 @@ public final class Writing {
         }
     }
 
-    /** Ends a run that has read its whole file, and fails if some keys were not taken. */
+    /** Ends a run that has read its whole file, and fails if any keys were rejected. */
     static void finish(ImportRun run, Mode mode, Items items, Progress progress) {
         progress.done();
         items.warnings().forEach(progress::warn);

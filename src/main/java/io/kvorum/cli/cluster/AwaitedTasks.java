@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The long tasks that a change of the members waits for. Nodes before 0.6.0 report none. */
+/** The long tasks that a membership change waits for. Nodes before 0.6.0 report none. */
 final class AwaitedTasks {
     static final AwaitedTasks NONE = new AwaitedTasks(Map.of());
 
@@ -24,7 +24,11 @@ final class AwaitedTasks {
         this.byNode = byNode;
     }
 
-    /** @param status as {@code GET /cluster/status} answers */
+    /**
+     * Extracts the tasks from a response to {@code GET /cluster/status}.
+     *
+     * @param status the response's body
+     */
     static AwaitedTasks in(JsonObject status) {
         Map<String, List<JsonObject>> byNode = new LinkedHashMap<>();
         Stream.of("nodes", "joining")
@@ -43,7 +47,7 @@ final class AwaitedTasks {
         return byNode;
     }
 
-    /** The share done and the time left of the task that is furthest behind, to append to a state; empty if unknown. */
+    /** A clause with the progress and remaining time of the task that is furthest behind; empty if unknown. */
     String clause() {
         return byNode.values().stream()
                 .flatMap(List::stream)

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  kvorum cluster owners hello"
         })
 public final class ClusterCommand {
-    /** The last one only where a node has a zone. */
+    /** The columns of the member table. The last is shown only if a node has a zone. */
     private static final String[] MEMBER = {"ID", "ADDRESS", "SELF", "REACHABLE", "LAST-CONTACT", "ZONE"};
 
     /** A command whose answer is JSON that can also be shown as a table. */
@@ -79,12 +79,16 @@ public final class ClusterCommand {
             return answer;
         }
 
-        /** @param safe what may be done once the members have settled */
+        /**
+         * Waits for the members to settle, if requested.
+         *
+         * @param safe tells the user what is safe to do afterwards
+         */
         void await(JsonObject members, DownMembers down, String safe) {
             wait.await(console(), target().options(console()), members, down, safe);
         }
 
-        /** Whether the command waits, and is about a node that is not a member yet. */
+        /** Whether {@code --wait} was given and the node is still joining. */
         boolean awaitsJoiningNode(String id) {
             wait.check();
             return wait.isWanted()

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The answer of {@code /cluster/explain/:key} for people. */
+/** Formats the response of {@code /cluster/explain/:key} as readable text. */
 final class ExplainText {
     private static final int VALUE_CHARACTERS = 40;
 

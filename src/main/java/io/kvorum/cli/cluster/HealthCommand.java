@@ -56,7 +56,7 @@ public final class HealthCommand extends ClientCommand {
         }
     }
 
-    /** A probe goes on working when its node gets accounts or TLS. But credentials that are wrong should be noticed. */
+    /** Falls back to the readiness check, so that probes keep working when accounts or TLS are enabled. Wrong credentials still fail. */
     private Future<JsonObject> probe(RawClient client, Throwable failure) {
         FailureCode code =
                 failure instanceof RejectedException refusal ? refusal.code().orElse(null) : null;

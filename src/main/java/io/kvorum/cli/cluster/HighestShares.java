@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How far each awaited task has ever come. A move that is called off again and again is always busy, so a task that has
- * started over makes no progress until it passes its highest share. Any other task does with each step, because a slow
- * copy may stay at one share for long.
+ * Tracks the highest progress that each awaited task has reached. A move that is repeatedly aborted always looks busy, so a restarted task
+ * counts as progressing only beyond its previous high. For other tasks every step counts, because a slow copy may report the same fraction
+ * for a long time.
  */
 final class HighestShares {
     private final Map<Name, Mark> marks = new HashMap<>();
@@ -22,7 +22,7 @@ final class HighestShares {
         }
     }
 
-    /** Notes the tasks that are running now, and returns how long ago the last of them made progress. */
+    /** Records the running tasks, and returns the time since any of them last made progress. */
     OptionalLong idleSeconds(AwaitedTasks tasks) {
         marks.replaceAll((name, mark) -> hasEnded(name, tasks) ? new Mark(mark.highest(), true) : mark);
         return tasks.byNode().entrySet().stream()

@@ -11,20 +11,20 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A change of the layout that the voters have elected, and by which later answers of {@code GET /cluster/layout} are judged.
+ * A layout change that the voters have elected. Later responses to {@code GET /cluster/layout} are compared with it.
  *
- * @param request what was asked for
- * @param plan the answer to it
+ * @param request the requested change
+ * @param plan the response to that request
  */
 record LayoutGoal(JsonObject request, JsonObject plan) {
 
     /** What has become of the change. */
     enum State {
-        /** The node that answered has yet to hear of it. */
+        /** The responding node does not know of the change yet. */
         UNHEARD,
         WANTED,
         REACHED,
-        /** Somebody has cancelled it, or removed a node that it names. */
+        /** The change was cancelled, or a node that it names was removed. */
         DROPPED
     }
 
@@ -90,7 +90,7 @@ record LayoutGoal(JsonObject request, JsonObject plan) {
                 .allMatch(node -> Objects.equals(node.getString("zone"), planned.get(node.getString("id"))));
     }
 
-    /** The members that the change lets go. */
+    /** The members that the change removes. */
     List<String> leaving() {
         return onlyIn("from", "to");
     }

@@ -16,7 +16,7 @@ final class LayoutNotes {
 
     private LayoutNotes() {}
 
-    /** Empty for a node of a version that does not tell. */
+    /** Formats the lines; empty if the node's version does not report a layout. */
     static String of(JsonObject status, List<JsonObject> nodes) {
         if (!status.containsKey("layout")) {
             return "";
@@ -26,7 +26,7 @@ final class LayoutNotes {
         JsonObject move = status.getJsonObject("move");
         if (move != null) {
             lines.add("Change: " + move.getString("summary") + ".");
-            // While keys are copied, the summary says it all.
+            // While keys are being copied, the detail adds nothing to the summary.
             if (move.getValue("copied") == null) {
                 lines.add(move.getString("detail") + ".");
             }
@@ -41,7 +41,7 @@ final class LayoutNotes {
         return String.join("\n", lines);
     }
 
-    /** Requests that can stand the same share a line. */
+    /** Operations that tolerate the same failures share a line. */
     private static List<String> tolerance(JsonObject tolerates) {
         Map<String, List<String>> byFailures = new LinkedHashMap<>();
         for (Map.Entry<String, List<String>> requests : REQUESTS) {
@@ -57,7 +57,7 @@ final class LayoutNotes {
                 .toList();
     }
 
-    /** The text, with a placeholder for the names of the requests. */
+    /** Describes the tolerated failures, with a placeholder for the names of the operations. */
     private static String failures(JsonObject tolerance) {
         int nodes = tolerance.getInteger("nodes");
         if (nodes == 0) {

@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 
-/** Layouts and plans, as {@code /cluster/layout} answers them, for people. */
+/** Formats the layouts and plans from {@code /cluster/layout} as readable text. */
 final class LayoutText {
     private LayoutText() {}
 

@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Asks the members one by one how far they are with a change. */
+/** Polls each member for its progress with a change. */
 final class MemberCalls {
-    /** A member that takes longer is asked again: the others' answers are worth telling meanwhile. */
+    /** A short timeout, so that a slow member does not delay reporting on the others. The next poll asks it again. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final Set<FailureCode> REFUSALS = Set.of(
@@ -42,7 +42,7 @@ final class MemberCalls {
     private final Map<String, RawClient> clients = new HashMap<>();
     private JsonObject list;
 
-    /** By address, why the last look brought no answer. */
+    /** The failures of the last poll, by address. */
     private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
     MemberCalls(Vertx vertx, KvClientOptions servers, JsonObject list) {
@@ -52,7 +52,7 @@ final class MemberCalls {
         this.list = list;
     }
 
-    /** How far they are now, by the newest list: somebody else may change it meanwhile. */
+    /** Polls the members once. Refreshes the member list first, because someone else may have changed it. */
     Future<Settling> look(DownMembers down) {
         return anyServer.clusterNodes().otherwise(list).compose(answer -> {
             if (answer.getLong("epoch", 0L) >= list.getLong("epoch", 0L)) {
@@ -65,7 +65,7 @@ final class MemberCalls {
         });
     }
 
-    /** None if the status does not arrive in time. */
+    /** Fetches the running tasks; none if the status does not arrive in time. */
     Future<AwaitedTasks> tasks() {
         return anyServer.clusterStatus().map(AwaitedTasks::in).otherwise(AwaitedTasks.NONE);
     }
@@ -92,8 +92,8 @@ final class MemberCalls {
     }
 
     /**
-     * By address, the answers that came. Asks the servers too: from here a member may have another address than the others know it by,
-     * as one in a container has.
+     * Calls all members, and returns the responses by address. The {@code --server} addresses are called too, because a member's advertised
+     * address may be unreachable from here, as with containers.
      */
     Future<Map<String, JsonObject>> askAll(Function<RawClient, Future<JsonObject>> call) {
         Set<String> addresses = new LinkedHashSet<>(servers.endpoints());
@@ -122,7 +122,7 @@ final class MemberCalls {
                                 .timeout(PATIENCE)));
     }
 
-    /** The list of members has no schemes, so that of the servers holds. */
+    /** Member addresses have no scheme, so they take that of the {@code --server} addresses. */
     private List<String> endpoints(String address) {
         if (servers.endpoints().contains(address)) {
             return List.of(address);
@@ -134,13 +134,13 @@ final class MemberCalls {
         if (!isTls) {
             return List.of("http://" + address);
         }
-        // Members may be plain behind a proxy that ends TLS. But a token that was given for https never goes without.
+        // Members may use plain HTTP behind a TLS proxy, but a token meant for HTTPS is never sent that way.
         return servers.credentials().namesAccount()
                 ? List.of("https://" + address)
                 : List.of("https://" + address, "http://" + address);
     }
 
-    /** Waiting does not mend a refusal, and each further question would be another failed login. */
+    /** Fails if a member denies access. Waiting would not help, and each poll would be another failed login. */
     void requireAccess(Predicate<String> isSilent) {
         for (Object entry : list.getJsonArray("nodes", new JsonArray())) {
             JsonObject member = (JsonObject) entry;

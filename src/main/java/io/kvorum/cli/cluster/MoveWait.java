@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** {@code cluster set --wait} once the change is elected. Asks all next members too, for the server may leave or restart. */
+/** Waits for an elected layout change. Also polls all members of the new layout, because the given server may leave or restart. */
 final class MoveWait {
     private final Session session;
     private final Waiting waiting;
@@ -85,12 +85,12 @@ final class MoveWait {
         }
     }
 
-    /** Empty when the node does not tell in time. */
+    /** The cluster's status, or an empty object if the node does not respond in time. */
     private JsonObject status(RawClient node) {
         return session.await(node.clusterStatus().otherwise(new JsonObject()));
     }
 
-    /** How far the move is; null when the status shows none. */
+    /** The move's progress, or null if the status shows no move. */
     private static String summary(JsonObject status) {
         JsonObject move = status.getJsonObject("move");
         return move == null ? null : move.getString("summary");

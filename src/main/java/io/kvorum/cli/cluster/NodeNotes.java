@@ -56,7 +56,7 @@ final class NodeNotes {
                 .formatted(down.size(), members.size(), down.size() == 1 ? "is" : "are", String.join("; ", subjects)));
     }
 
-    /** The detail of a node without an epoch is not a sickness, but the error of the call to it. */
+    /** Reports sick nodes. Nodes without an epoch are skipped, because their detail is only the error from calling them. */
     private List<String> sick() {
         Map<String, List<JsonObject>> byState = groups(
                 nodes,
@@ -68,12 +68,12 @@ final class NodeNotes {
                 .toList();
     }
 
-    /** Says which nodes cannot reach others, except for those others that are down for everybody. */
+    /** Reports which nodes cannot reach which others, omitting nodes that nobody can reach. */
     private List<String> unreachable() {
         List<JsonObject> telling = nodes.stream()
                 .filter(node -> node.getJsonArray("unreachable") != null)
                 .toList();
-        // The table already shows whom the asked node does not reach, and is more recent than that node's list.
+        // The table already shows which nodes the queried node cannot reach, and is more recent than that node's list.
         Set<String> downForAll = nodes.stream()
                 .filter(NodeNotes::isDown)
                 .map(node -> node.getString("id"))
@@ -107,7 +107,7 @@ final class NodeNotes {
                 members.stream().filter(node -> clockFault(node) != null).toList(), NodeNotes::clockFault);
     }
 
-    /** Null when there is none. A member that refuses the time in a signature tells no status, only that refusal. */
+    /** Describes a node's clock problem, or returns null. A member that rejects a signature's timestamp reports only that error. */
     private static String clockFault(JsonObject node) {
         String silence = node.getString("detail");
         if (silence != null && silence.contains("set the clocks")) {
@@ -118,7 +118,7 @@ final class NodeNotes {
         return detail == null ? null : "Warning for " + node.getString("id") + ": " + detail;
     }
 
-    /** Says at which members conditional writes wait, and for what. */
+    /** Reports the members on which conditional writes are unavailable, and why. */
     private List<String> voting() {
         return new TreeMap<>(groups(members, node -> node.getJsonObject("voting", new JsonObject())
                         .getString("detail")))
@@ -128,7 +128,7 @@ final class NodeNotes {
                         .toList();
     }
 
-    /** Says so if the members that answered do not all have the same accounts. */
+    /** Reports differences between the accounts of the members that responded. */
     private List<String> accounts() {
         Map<String, List<JsonObject>> byDigest = groups(members, node -> {
             String digest = node.getString("accounts");

@@ -199,7 +199,7 @@ public final class SetCommand extends ClientCommand {
         }
     }
 
-    /** With {@code --wait}, asks until the answer is final. When the time is over, the last refusal is the command's failure. */
+    /** With {@code --wait}, retries the request until the response is final. On timeout, the command fails with the last error. */
     private LayoutGoal insist(Session session, RawClient client, Waiting waiting) {
         String before = null;
         while (true) {
@@ -230,7 +230,7 @@ public final class SetCommand extends ClientCommand {
                         || failure.codeText().equals(FailureCode.UNKNOWN_MEMBER.code()));
     }
 
-    /** Asks once and prints the answer. Null when no change was elected. */
+    /** Sends the request once and prints the response. Returns null if no change was elected. */
     private LayoutGoal submit(Session session, RawClient client) {
         JsonObject view = keep == null ? null : session.await(client.layout());
         JsonObject request = request(keep != null ? kept(view) : members == null ? null : ids(members));
@@ -261,7 +261,7 @@ public final class SetCommand extends ClientCommand {
         return request;
     }
 
-    /** The nodes that {@code --keep} names; null when it leaves nobody out. */
+    /** The nodes that {@code --keep} names, or null if it names all of them. */
     private List<String> kept(JsonObject view) {
         List<String> nodes = new ArrayList<>(LayoutText.ids(view.getJsonObject("present"), "members"));
         nodes.addAll(LayoutText.ids(view, "joining"));

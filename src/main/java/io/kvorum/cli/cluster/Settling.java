@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** How far the members are with a change of their list, by what each of them says of itself. */
+/** The progress of a membership change, based on what each member reports about itself. */
 final class Settling {
     private final SortedMap<String, Stage> behind = new TreeMap<>();
     private final SortedMap<String, List<String>> hindrances = new TreeMap<>();
@@ -53,10 +53,10 @@ final class Settling {
     }
 
     /**
-     * Compares the two.
+     * Compares each member's health with the member list.
      *
-     * @param list the members, as {@code GET /cluster/nodes} answers
-     * @param healths by id what nodes answered to {@code GET /health}
+     * @param list the response to {@code GET /cluster/nodes}
+     * @param healths the responses to {@code GET /health}, by node id
      */
     static Settling of(JsonObject list, Map<String, JsonObject> healths, DownMembers downMembers) {
         Settling settling = new Settling(healths);
@@ -83,7 +83,7 @@ final class Settling {
         if (!health.getBoolean("ready", false)) {
             return Stage.STARTING;
         }
-        // By an older list it may hold all its keys and still have to receive others.
+        // A node with an outdated member list does not know yet which keys it must receive.
         Long known = health.getLong("epoch");
         if (known == null || known < epoch) {
             return Stage.UNAWARE;
@@ -92,9 +92,10 @@ final class Settling {
     }
 
     /**
-     * Adds the members whose voter list is changing, for which a node that left may be needed. One that waits for an operator holds nobody up.
+     * Also waits for members whose voter list is changing, because that may need a removed node. Members that need an operator are
+     * reported, but not waited for.
      *
-     * @param status as {@code GET /cluster/status} answers
+     * @param status the response to {@code GET /cluster/status}
      */
     Settling withVoters(JsonObject status) {
         for (Object entry : status.getJsonArray("nodes", new JsonArray())) {
@@ -139,7 +140,7 @@ final class Settling {
         return this;
     }
 
-    /** Whether nothing is left that can finish while the same members stay down. */
+    /** Whether all remaining work depends on members that are down. */
     boolean isStuck() {
         return !isDone() && behind.keySet().stream().allMatch(id -> down.contains(id) || blocked.contains(id));
     }
@@ -150,15 +151,15 @@ final class Settling {
                 + ". Start any node that is down, or remove it with \"kvorum cluster leave\". Do not stop another node yet";
     }
 
-    /** Whether every member holds all its keys by the list. */
+    /** Whether every awaited member holds all the keys that the member list assigns to it. */
     boolean isDone() {
         return behind.isEmpty();
     }
 
     /**
-     * What to say once it is done. While the voters cannot follow, a node that left may still be one of them.
+     * The closing messages. While the voter list cannot be updated, a removed node may still be a voter.
      *
-     * @param safe what may be done if they have followed
+     * @param safe tells the user what is safe to do, if the voter list is up to date
      */
     List<String> conclusion(String safe) {
         List<String> lines = new ArrayList<>();
@@ -179,7 +180,7 @@ final class Settling {
         return behind.get(id) == Stage.SILENT;
     }
 
-    /** Whether there is more to tell than that some keys have arrived. */
+    /** Whether anything other than the key counts has changed. */
     boolean differsFrom(Settling beforeOrNull) {
         return beforeOrNull == null || !behind.equals(beforeOrNull.behind) || !blocked.equals(beforeOrNull.blocked);
     }

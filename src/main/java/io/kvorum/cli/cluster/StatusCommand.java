@@ -64,7 +64,7 @@ public final class StatusCommand extends ClientCommand {
                         .all().stream().map("%n%n%s"::formatted).collect(Collectors.joining());
     }
 
-    /** A line below the table when some keys cannot be read or written. Nodes before 0.3.0 do not tell. */
+    /** A line below the table if some keys cannot be read or written. Nodes before 0.3.0 do not report this. */
     private static String quorum(JsonObject status) {
         JsonObject shares = status.getJsonObject("withoutQuorum", new JsonObject());
         double read = shares.getDouble("read", 0.0);
@@ -149,7 +149,7 @@ public final class StatusCommand extends ClientCommand {
         return node.getJsonObject("storage", new JsonObject());
     }
 
-    /** What is left of the disk or of the memory for records, whichever is less; null when the node does not tell. */
+    /** The space left for records on disk or in memory, whichever is less; null if the node does not report it. */
     private static Long room(JsonObject node) {
         Long free = node.getLong("diskFreeBytes");
         Long reserve = storage(node).getLong("reserveBytes");

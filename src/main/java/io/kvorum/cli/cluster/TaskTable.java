@@ -27,10 +27,7 @@ final class TaskTable {
         }
     }
 
-    /**
-     * Returns no lines if no node reports a task. Of many tasks of a kind, only those that are idle or furthest behind
-     * get a row.
-     */
+    /** Formats the table; empty if there are no tasks. If a kind has many tasks, only those idle or furthest behind get a row. */
     static List<String> lines(List<JsonObject> nodes) {
         Map<String, List<Row>> byKind = new LinkedHashMap<>();
         for (JsonObject node : nodes) {

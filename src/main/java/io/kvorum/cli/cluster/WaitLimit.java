@@ -45,7 +45,7 @@ final class WaitLimit {
         return TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime() - sinceNanos);
     }
 
-    /** Goes on after "Timed out after". */
+    /** The phrase that follows "Timed out after". */
     @Override
     public String toString() {
         return seconds + (isTotal ? " s" : " s without progress");

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code --wait} of the commands that change the members: they end when the next change is safe. */
+/** The {@code --wait} option of membership commands. With it, a command returns only once the next change is safe. */
 public final class WaitOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -31,7 +31,7 @@ public final class WaitOption {
                     + " seconds without progress). On timeout, the command exits with status 5.")
     private String seconds;
 
-    /** To be called before anything is changed. */
+    /** Validates the options. Call this before changing anything. */
     void check() {
         if (limit().seconds() < 1) {
             throw new ParameterException(command.commandLine(), "--wait-seconds must be at least 1, got " + seconds);
@@ -57,12 +57,12 @@ public final class WaitOption {
     }
 
     /**
-     * Blocks until the members have settled, if that was asked for.
+     * Blocks until the members have settled, if waiting was requested.
      *
-     * @param servers whom the command asked
-     * @param changed the members, as {@code GET /cluster/nodes} answers
+     * @param servers the nodes that the command was given
+     * @param changed the new members, in the format of {@code GET /cluster/nodes}
      * @param down how to treat members that are down
-     * @param safe what may be done then
+     * @param safe tells the user what is safe to do afterwards
      */
     public void await(Console console, KvClientOptions servers, JsonObject changed, DownMembers down, String safe) {
         if (isWanted()) {
@@ -73,7 +73,7 @@ public final class WaitOption {
         }
     }
 
-    /** Blocks until a move has removed the member, if that was asked for. */
+    /** Blocks until a move has removed the member, if waiting was requested. */
     void awaitRemoval(Console console, KvClientOptions servers, String id) {
         if (isWanted()) {
             try (Session session = new Session();

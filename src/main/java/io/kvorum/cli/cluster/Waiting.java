@@ -7,18 +7,18 @@ import io.kvorum.failure.FailureCode.Exit;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 
-/** One {@code --wait}: its time limit, its pauses, and what it tells meanwhile on stderr. */
+/** The polling loop of one {@code --wait}, with its time limit and its progress messages on stderr. */
 final class Waiting implements AutoCloseable {
     private static final long FIRST_PAUSE_MILLIS = 500;
-    /** Each look asks every member, so a long wait looks less often. */
+    /** Each poll calls every member, so a long wait backs off to this interval. */
     private static final long LONGEST_PAUSE_MILLIS = 2_000;
 
     private static final long REMINDER_MILLIS = 5_000;
 
-    /** How long a change that needs a member which is down waits for its restart, but at most half of the time limit. */
+    /** How long to wait for a member that is down and blocks the change. Capped at half the time limit. */
     private static final long RESTART_MILLIS = 30_000;
 
-    /** A terminal wraps a longer line, and only its last part could be written over. */
+    /** A terminal would wrap a longer line, and only its last part could be overwritten. */
     private static final int MAX_COLUMNS = 79;
 
     private final Console console;
@@ -28,7 +28,7 @@ final class Waiting implements AutoCloseable {
     private long pauseMillis = FIRST_PAUSE_MILLIS;
     private Future<Void> reminder = Future.succeededFuture();
 
-    /** How many columns the line of progress takes on the screen. */
+    /** The width of the progress line on screen, in columns. */
     private int width;
 
     Waiting(Console console, Session session, WaitLimit limit) {
@@ -37,7 +37,11 @@ final class Waiting implements AutoCloseable {
         this.limit = limit;
     }
 
-    /** @param safe what may be done once every member holds its keys */
+    /**
+     * Polls until every awaited member holds its keys.
+     *
+     * @param safe tells the user what is safe to do afterwards
+     */
     void untilSettled(MemberCalls members, DownMembers down, String safe) {
         Settling before = null;
         Future<Void> lastChance = Future.succeededFuture();
@@ -49,7 +53,7 @@ final class Waiting implements AutoCloseable {
             }
             members.requireAccess(now::isSilent);
             AwaitedTasks tasks = now.mayRunTasks() ? session.await(members.tasks()) : AwaitedTasks.NONE;
-            // It takes two looks to tell that a change is stuck, however long the first one took.
+            // Detecting a stuck change takes two polls, however long the first one took.
             boolean isOver = isOver(tasks) && before != null;
             if (now.isStuck() && (before == null || !before.isStuck())) {
                 lastChance = session.vertx()
@@ -74,12 +78,12 @@ final class Waiting implements AutoCloseable {
         return limit.isOver();
     }
 
-    /** The failure that gives the time that has passed, and then the state. */
+    /** The timeout error, with the time limit and the current state. */
     CliException overdue(String state) {
         return new CliException(Exit.UNAVAILABLE, "still_waiting", "Timed out after " + limit + ". " + state);
     }
 
-    /** Tells the state if it is news or has not been told for a while, and rests. */
+    /** Prints the state if it has changed or a reminder is due, and sleeps until the next poll. */
     void pause(String state, boolean isNews) {
         if (isNews || reminder.isComplete()) {
             tell(state);
@@ -88,7 +92,7 @@ final class Waiting implements AutoCloseable {
         rest();
     }
 
-    /** As {@link #pause}, but a terminal shows each step, in one line. */
+    /** Like {@link #pause}, but on a terminal every poll updates a single line. */
     void progress(String state, boolean isNews) {
         if (!console.watched()) {
             pause(state, isNews);

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Sends a long batch to the replicas of its keys, one request at a time to each. A node runs a limited number of a request's
- * items at once, so a batch of any length leaves it room for applications.
+ * Sends a large batch to the replicas of its keys, one request at a time to each. A node runs only a limited number of a request's items at
+ * once, so even a large batch leaves capacity for applications.
  */
 final class BatchSender {
-    /** The default limit of nginx, less a line end for each item. */
+    /** The default body limit of nginx, less room for a newline after each item. */
     private static final long MAX_CHARS = 1_000_000;
 
     private final RawClient members;
@@ -39,7 +39,7 @@ final class BatchSender {
         return Future.join(sent).transform(ended -> outcomes(items.size(), lanes, sent));
     }
 
-    /** If only some nodes failed to respond, their items fail, so that the others are not repeated. */
+    /** Merges the outcomes. If only some nodes failed to respond, only their items fail, so that the rest are not repeated. */
     private static Future<List<String>> outcomes(int count, List<Lane> lanes, List<Future<List<String>>> sent) {
         boolean someResponded = sent.stream().anyMatch(Future::succeeded);
         String[] outcomes = new String[count];
@@ -65,7 +65,7 @@ final class BatchSender {
         return Future.succeededFuture(List.of(outcomes));
     }
 
-    /** Halves what is too large for a node or a proxy. A single write that is too large fails alone. */
+    /** Splits a request that is too large for a node or a proxy in half. A single oversized write fails on its own. */
     private Future<List<String>> inFittingParts(String key, List<String> items) {
         long chars = items.stream().mapToLong(String::length).sum();
         if (items.size() > 1 && chars > fittingChars) {
@@ -76,7 +76,7 @@ final class BatchSender {
                     || !refusal.codeText().equals(FailureCode.TOO_LARGE.code())) {
                 return Future.failedFuture(failure);
             }
-            // The next request is about as long as this one, and would be sent in vain too.
+            // Lower the limit, because the next request is about as long and would be rejected too.
             fittingChars = Math.min(fittingChars, chars * 3 / 4);
             return items.size() > 1
                     ? inHalves(key, items)
@@ -91,7 +91,7 @@ final class BatchSender {
                 .map(second -> Stream.concat(first.stream(), second.stream()).toList()));
     }
 
-    /** As a node answers one item of a batch. */
+    /** Formats a failure like a node's result for one batch item. */
     private static String outcome(FailureCode code, KvClientException failure) {
         return JsonObject.of("status", code.status(), "code", code.code(), "detail", failure.detail())
                 .encode();

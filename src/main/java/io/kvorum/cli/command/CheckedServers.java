@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
  * Keeps a command that writes many keys within one cluster, whatever {@code --server} names. Used on the command's thread.
  *
  * <ol>
- *   <li>An address is used only after it has responded to the question of which cluster it belongs to.
- *   <li>All addresses are asked again as the command goes on, so a node may start late or return as another.
- *   <li>The command fails if two responses keep differing in the cluster's name or id. What an old node or a proxy does
- *       not say is no difference.
+ *   <li>An address is used only after it has responded to a request for its cluster's identity.
+ *   <li>All addresses are rechecked while the command runs, because a node may start late or be replaced.
+ *   <li>The command fails if two responses keep differing in the cluster's name or id. Fields that an old node or a proxy omits are not
+ *       compared.
  * </ol>
  */
 public final class CheckedServers {
@@ -35,7 +35,7 @@ public final class CheckedServers {
     private final List<Server> servers;
     private RawClient anyServer;
 
-    /** Either field is null if the node did not say. */
+    /** The cluster behind an address. The name and id are null if the node did not report them. */
     private record Identity(String address, String name, String id) {
         boolean contradicts(Identity other) {
             return differ(name, other.name) || differ(id, other.id);
@@ -55,7 +55,7 @@ public final class CheckedServers {
         private RawClient client;
         private Future<JsonObject> question = Future.succeededFuture();
 
-        /** From the last response, which outlasts the node. Null before the first. */
+        /** The last reported identity, which is kept while the node is down. Null before the first response. */
         private volatile Identity identity;
 
         Server(String address) {
@@ -95,10 +95,10 @@ public final class CheckedServers {
     }
 
     /**
-     * Returns the options with the addresses that may be used by now. This waits only at first, and while they disagree.
+     * Returns options with the addresses checked so far. Blocks only for the first responses, and while responses disagree.
      *
-     * @throws KvClientException if none has ever responded
-     * @throws CliException if they belong to different clusters
+     * @throws KvClientException if no address has ever responded
+     * @throws CliException if the addresses belong to different clusters
      */
     public KvClientOptions options() {
         if (servers.size() == 1) {

@@ -2,7 +2,7 @@ package io.kvorum.cli.command;
 
 import io.kvorum.failure.FailureCode.Exit;
 
-/** A failure that a command found itself: its one line and its exit status. */
+/** A failure that the command itself detected, with a one-line message and an exit status. */
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -17,25 +17,25 @@ public final class CliException extends RuntimeException {
     }
 
     /**
-     * A command has done what {@code --partial} allows, and a script must not take that for all.
+     * Reports a partial result. Even with {@code --partial}, a script must not mistake it for a complete one.
      *
-     * @param what begins the sentence
+     * @param what the start of the message
      */
     public static CliException incomplete(String what) {
         return incomplete(what, "");
     }
 
-    /** The same, with a remedy that is appended as it is. */
+    /** Reports a partial result, and appends the remedy verbatim. */
     public static CliException incomplete(String what, String remedy) {
         return withGaps(what + " because too few replicas responded when it was created", remedy);
     }
 
-    /** The same for a backup that has just been written. */
+    /** Reports that the backup just written is partial. */
     public static CliException incompleteBackup() {
         return withGaps("Only a partial backup was written, because too few replicas responded", "");
     }
 
-    /** The same for a list that has just been printed. */
+    /** Reports that the list just printed is partial. */
     public static CliException incompleteList() {
         return withGaps("The list is partial because too few replicas responded", "");
     }

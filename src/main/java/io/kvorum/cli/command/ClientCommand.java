@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that asks a node one question and prints the answer. */
+/** The base class of commands that send requests to a node and print the result. */
 public abstract class ClientCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -38,7 +38,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         this.console = console;
     }
 
-    /** Does the work; a return is success, a failure is an exception. */
+    /** Runs the command, and throws if it fails. */
     protected abstract void execute();
 
     @Override
@@ -48,7 +48,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         return exitStatus();
     }
 
-    /** What the process ends with when {@link #execute} has returned. */
+    /** The exit status if {@link #execute} returns normally. */
     protected int exitStatus() {
         return Exit.OK;
     }
@@ -61,14 +61,14 @@ public abstract class ClientCommand implements Callable<Integer> {
         return target;
     }
 
-    /** Asks one question about keys and waits for the answer. */
+    /** Sends one key-value request and waits for the response. */
     protected final <T> T askKv(Function<KvClient, Future<T>> call) {
         return ask(
                 target.options(console),
                 (session, options) -> session.await(call.apply(KvClient.http(session.vertx(), options))));
     }
 
-    /** Puts as many questions about keys as it takes. */
+    /** Runs work that sends any number of key-value requests. */
     protected final void askMore(BiConsumer<Session, KvClient> work) {
         ask(patient(), (session, options) -> {
             work.accept(session, KvClient.http(session.vertx(), options));
@@ -76,14 +76,14 @@ public abstract class ClientCommand implements Callable<Integer> {
         });
     }
 
-    /** Asks one of the other routes and waits for the answer. */
+    /** Calls a route outside the key-value API and waits for the response. */
     protected final <T> T askRaw(Function<RawClient, Future<T>> call) {
         return ask(
                 target.options(console),
                 (session, options) -> session.await(call.apply(RawClient.http(session.vertx(), options))));
     }
 
-    /** Moves many keys. */
+    /** Runs a bulk operation, such as an import or a backup. */
     protected final void askOften(Consumer<ClusterCalls> work) {
         ask(patient(), (session, options) -> {
             work.accept(new ClusterCalls(session, options));
@@ -91,13 +91,13 @@ public abstract class ClientCommand implements Callable<Integer> {
         });
     }
 
-    /** One of many questions may take longer than a single one. */
+    /** Client options with a longer default timeout, for commands that send many or slow requests. */
     protected final KvClientOptions patient() {
         KvClientOptions options = target.options(console);
         return target.timeout() == null ? options.timeout(PATIENCE) : options;
     }
 
-    /** Gives the work a Vert.x for as long as it takes. */
+    /** Runs the work with its own Vert.x instance, which is closed afterwards. */
     protected static <T> T ask(KvClientOptions options, BiFunction<Session, KvClientOptions, T> work) {
         try (Session session = new Session()) {
             return work.apply(session, options);
@@ -106,7 +106,7 @@ public abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** Says how to ask another node when the only one that was asked is not there. A failed handshake has its own remedy. */
+    /** Suggests {@code --server} if the only node tried is unreachable. A failed handshake has its own advice. */
     private static RuntimeException named(UnavailableException e, KvClientOptions options) {
         return e.status() == 0 && e.getCause() == null && options.endpoints().size() == 1
                 ? new CliException(
@@ -114,7 +114,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                 : e;
     }
 
-    /** The quorum of {@code --w} or {@code --r}, null when it was not given. */
+    /** Parses {@code --w} or {@code --r}; returns null if the option was not given. */
     protected final QuorumLevel quorum(String text) {
         try {
             return text == null ? null : new QuorumLevel(text);
@@ -124,9 +124,9 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /**
-     * The options of a write with the condition of {@code --if-match}.
+     * Adds the {@code --if-match} condition to a write's options.
      *
-     * @param etag null when it was not given
+     * @param etag null if the option was not given
      */
     protected final <T> T matching(T options, BiFunction<T, String, T> ifMatch, String etag) {
         try {
@@ -137,9 +137,9 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /**
-     * How long a value lives, null when it lasts.
+     * Parses a TTL; returns null if the value never expires.
      *
-     * @param name what says so
+     * @param name the option or parameter to name in an error
      */
     protected final Duration lifetime(String name, String text) {
         try {

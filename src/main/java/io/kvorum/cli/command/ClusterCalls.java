@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** The cluster of one command that moves many keys. Its connections end with the session. */
+/** A bulk command's access to its cluster. The connections close with the session. */
 public final class ClusterCalls implements Cluster, BackupPages {
     private static final int PAGE_KEYS = 1000;
 
@@ -67,7 +67,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
         servers = new CheckedServers(session, options);
     }
 
-    /** Begins a call at the addresses that may be used by now. If there are none, it fails like any call in an outage. */
+    /** Starts a call on the addresses checked so far. If there are none, it fails like any call in an outage. */
     private <T> Future<T> checked(Supplier<Future<T>> call) {
         try {
             KvClientOptions usable = servers == null ? options : servers.options();
@@ -94,7 +94,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
         members = RawClient.http(session.vertx(), options.discover(true));
     }
 
-    /** Runs before the first batch if the nodes in use will have to forward some keys to other members. */
+    /** Sets a callback that runs before the first batch if the nodes in use must forward some keys to other members. */
     public void whenForwarded(Runnable reaction) {
         whenForwarded = reaction;
     }
@@ -104,17 +104,20 @@ public final class ClusterCalls implements Cluster, BackupPages {
         return bytes -> session.await(task.advanced(share.getAsDouble(), bytes));
     }
 
-    /** So many replicas of each key must answer for a page; null leaves it to the node. */
+    /** Sets the read quorum for pages; null means the node's default. */
     public void readWith(QuorumLevel r) {
         readQuorum = r;
     }
 
-    /** Pages have what the other nodes hold when some keys have too few replicas. */
+    /** Accepts pages with whatever the available nodes hold, even if some keys have too few replicas. */
     public void acceptTooFewReplicas() {
         acceptsTooFewReplicas = true;
     }
 
-    /** Runs at the first page that rights have narrowed. That may be any page: accounts change, and differ between nodes. */
+    /**
+     * Sets a callback for the first page that permissions have filtered. That may be any page, because accounts change and differ between
+     * nodes.
+     */
     public void whenPartial(Runnable reaction) {
         whenPartial = reaction;
     }
@@ -179,15 +182,14 @@ public final class ClusterCalls implements Cluster, BackupPages {
         session.await(session.vertx().timer(millis, TimeUnit.MILLISECONDS));
     }
 
-    /** How many keys there are, some time later. */
     public Future<Long> count(String prefix) {
         return client.count(prefix);
     }
 
     /**
-     * About how many keys there are. Counting lists them all, so one node's own count is used where it tells and may be read.
+     * Estimates the number of keys. Counting lists them all, so this extrapolates from one node's own count where possible.
      *
-     * @param mayCount whether to count in other cases, or to fail
+     * @param mayCount whether to fall back to counting instead of failing
      */
     public Future<Long> estimateKeys(String prefix, boolean mayCount) {
         Future<Long> estimate = prefix.isEmpty() ? estimateAllKeys() : Future.failedFuture("nodes count no prefixes");
@@ -207,7 +209,9 @@ public final class ClusterCalls implements Cluster, BackupPages {
                 checked(() -> client.list(ListOptions.DEFAULT.prefix(prefix).limit(1))));
     }
 
-    /** Which cluster answers. An older node does not say, and a proxy may hide the route; neither must cost a backup. */
+    /**
+     * Identifies the cluster, if possible. An older node does not report it, and a proxy may hide the route; neither may prevent a backup.
+     */
     @Override
     public Origin origin() {
         return origin(raw.ranges());

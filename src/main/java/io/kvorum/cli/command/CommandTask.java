@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 final class CommandTask implements Task {
     /**
-     * What the task needs of the world.
+     * The task's dependencies.
      *
      * @param loop an event loop, whose {@link Scheduler#soon} is callable from any thread
      * @param node sends a report, and completes on that loop within a few seconds

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Whom a client command trusts and who it is. No flag takes a secret: every user of a machine sees its command lines. */
+/** The TLS and authentication options of a client command. No flag takes a secret, because other users can see command lines. */
 public final class CredentialOptions {
     public static final String TOKEN_VARIABLE = "KVORUM_TOKEN";
     static final String HOW_TO_PASS =
@@ -42,8 +42,8 @@ public final class CredentialOptions {
     private String tokenFile;
 
     /**
-     * Makes the first {@code --key} beside {@code --cert} the private key, as curl has it. Any other names a key of the store, like those
-     * that xargs appends.
+     * With {@code --cert}, treats the first {@code --key} as the private key, as curl does. Any further {@code --key}, such as one that
+     * xargs appends, names a key in the store.
      */
     public static String[] withKeySpeltOut(String[] args) {
         List<String> flags = Stream.of(args)
@@ -59,9 +59,9 @@ public final class CredentialOptions {
     }
 
     /**
-     * Adds what flags and variables say, and warns of files that others can get at.
+     * Adds the credentials from flags and environment variables, and warns of files that other users can access.
      *
-     * @throws IllegalArgumentException when they are of no use
+     * @throws IllegalArgumentException if the credentials are unusable
      */
     KvClientOptions addTo(KvClientOptions options, Console console) {
         NamedFile trusted = file(console, "--cacert", authorities, "KVORUM_CACERT", false);
@@ -86,7 +86,7 @@ public final class CredentialOptions {
                     "Both " + TOKEN_VARIABLE + " and " + file.name() + " are set; unset one of them");
         }
         KvClientOptions readOnce = withToken(options, file.name(), file.read());
-        // A pipe can be read only once. A file is followed, because a lock may be held for longer than a JWT lives.
+        // A pipe can be read only once. A regular file is reloaded, because a lock may outlive a JWT.
         return Files.isRegularFile(file.path()) ? options.tokenFile(file.path()) : readOnce;
     }
 
@@ -98,7 +98,7 @@ public final class CredentialOptions {
         }
     }
 
-    /** Null when neither the flag nor the variable names one. */
+    /** The file that the flag or else the variable names, or null if neither is set. */
     private static NamedFile file(Console console, String flag, String given, String variable, boolean isSecret) {
         String text = given != null ? given : console.env().getOrDefault(variable, "");
         if (given == null && text.isBlank()) {
@@ -111,7 +111,7 @@ public final class CredentialOptions {
         String path = TypedPath.asText(text);
         NamedFile file = isSecret ? NamedFile.secret(name, path) : NamedFile.open(name, path);
         if (!Files.isReadable(file.path())) {
-            // Fails, with the name of the flag, which the client does not know.
+            // This read fails with an error that names the flag, which the client could not do.
             String unused = file.read();
         }
         if (Files.isRegularFile(file.path())) {

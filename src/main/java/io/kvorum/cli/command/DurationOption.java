@@ -7,18 +7,18 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** The value of an option that says how long something may take. */
+/** Parses options whose value is a duration. */
 public final class DurationOption {
-    /** As for a ttl. Its nanoseconds fit a long. */
+    /** The same limit as for a TTL. In nanoseconds, it still fits in a long. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private DurationOption() {}
 
     /**
-     * Reads one, which may be zero.
+     * Parses a duration, which may be zero.
      *
-     * @param bare the unit of a number that names none
-     * @throws ParameterException when the text is no duration
+     * @param bare the unit of a bare number
+     * @throws ParameterException if the text is not a valid duration
      */
     public static Duration read(CommandLine command, String option, String text, TimeUnit bare) {
         String got = ", got \"" + text + "\"";

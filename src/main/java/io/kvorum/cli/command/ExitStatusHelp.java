@@ -1,6 +1,6 @@
 package io.kvorum.cli.command;
 
-/** Entries of {@code exitCodeList} that are true of many commands. */
+/** Entries of {@code exitCodeList} that many commands share. */
 public final class ExitStatusHelp {
     public static final String REFUSED = "1:the node rejected the request, or an I/O error occurred";
     public static final String USAGE = "2:invalid usage";

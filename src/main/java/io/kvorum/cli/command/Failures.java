@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** From what went wrong to one line on stderr and an exit status. */
+/** Turns an exception into one line on stderr and an exit status. */
 public final class Failures {
     private final Console console;
 
@@ -21,7 +21,7 @@ public final class Failures {
         this.console = console;
     }
 
-    /** A command line that cannot be understood. */
+    /** Reports an invalid command line. */
     public int usage(ParameterException e, String[] args) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName(" ");
         if (Slips.passesSecret(args)) {
@@ -38,7 +38,7 @@ public final class Failures {
         return Exit.USAGE;
     }
 
-    /** A command that failed. */
+    /** Reports an exception that a command threw. */
     public int failed(Exception e, CommandLine command, ParseResult parsed) {
         if (e.getCause() instanceof ReaderGoneException) {
             return Exit.OK;
@@ -67,14 +67,14 @@ public final class Failures {
                 : failure.detail();
     }
 
-    /** The code at the end of the line. */
+    /** The error code that ends the message. */
     public static String name(KvClientException failure) {
         return failure.codeText().isEmpty() ? "status " + failure.status() : failure.codeText();
     }
 
     /**
-     * An unknown outcome is 5 even when the node called it an internal error: a script must not take a write that may
-     * have been applied for one that failed.
+     * Maps a failure to an exit status. An unknown outcome is always 5, even after an internal error. A script must not assume that a write
+     * failed if it may have been applied.
      */
     public static int exitStatus(KvClientException failure) {
         if (failure instanceof UnknownOutcomeException) {

@@ -9,7 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** What can go wrong between files and a cluster, as failures of a command. */
+/** Turns errors from file I/O and bulk runs into command failures. */
 public final class FileFailures {
     private FileFailures() {}
 
@@ -19,9 +19,9 @@ public final class FileFailures {
     }
 
     /**
-     * Does it.
+     * Runs the work, and names the action and the file in any I/O error.
      *
-     * @param doing for example {@code Reading}
+     * @param doing the action, such as {@code Reading}
      */
     public static void named(String doing, String file, Work work) {
         try {

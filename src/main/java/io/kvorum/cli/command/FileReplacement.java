@@ -28,15 +28,15 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Replaces a file, atomically and durably. Its next version is written beside it, for the owner alone, and then takes its name. A file
- * that was there keeps its owner, group, mode and symbolic links.
+ * Replaces a file atomically and durably. The new version is written next to it, accessible only to its owner, and then renamed. An
+ * existing file keeps its owner, group, mode and symbolic links.
  */
 public final class FileReplacement implements AutoCloseable {
     public static final String PART = ".part";
 
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int MAX_LINKS = 40;
-    /** Lies behind all content, because on Windows and its shares a lock also keeps readers out. */
+    /** The locked position is past all content, because on Windows and its shares a lock also blocks readers. */
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
     private static final Set<PosixFilePermission> OF_GROUP =
@@ -45,7 +45,7 @@ public final class FileReplacement implements AutoCloseable {
     private final Path file;
     private final Path next;
     private final FileChannel channel;
-    /** Whether it fails where the owner cannot be kept or the directory cannot be synced. */
+    /** Whether to fail if the owner cannot be preserved or the directory cannot be synced. */
     private final boolean isStrict;
 
     /** Null where the file system has no locks. */
@@ -62,8 +62,10 @@ public final class FileReplacement implements AutoCloseable {
     }
 
     /**
-     * Waits until nobody else replaces the file. Read it after this. As in Git, the next version is written as {@code NAME.lock}, which
-     * only one can create. So no file stays behind that the next user could not open after a {@code sudo}.
+     * Waits for the exclusive right to replace the file. Read the file only after this call.
+     *
+     * <p>As in Git, the new version is written to {@code NAME.lock}, which only one process can create. A separate lock file could stay
+     * behind after a {@code sudo}, and the next user could not open it.
      */
     public static FileReplacement locked(Path named, Duration patience) throws IOException {
         Path file = behindLinks(named.toAbsolutePath());
@@ -72,16 +74,16 @@ public final class FileReplacement implements AutoCloseable {
     }
 
     /**
-     * For a backup, which must not fail because the one before was killed or was made by another user. The next version is written as
-     * {@code NAME.part}, with a lock that the system frees when the process ends.
+     * Starts a replacement that works even if the previous run was killed or was another user's, as backups require. The new version is
+     * written to {@code NAME.part}, under a lock that the operating system releases when the process exits.
      *
-     * @throws IOException also if another command is writing that file
+     * @throws IOException if another command is writing that file, or on an I/O error
      */
     public static FileReplacement viaPart(Path named) throws IOException {
         Path file = behindLinks(named.toAbsolutePath());
         Path next = withSuffix(file, PART);
         requireIdle(next);
-        // One that was left behind may have any mode, or be a link.
+        // A leftover file may have any mode, or be a link.
         Files.deleteIfExists(next);
         FileReplacement replacement = new FileReplacement(file, next, create(next), false);
         replacement.markInUse();
@@ -101,7 +103,7 @@ public final class FileReplacement implements AutoCloseable {
         } catch (OverlappingFileLockException inThisProcess) {
             return true;
         } catch (IOException unknown) {
-            // The file is another user's, or cannot be locked. If it has a writer, that one's commit fails.
+            // The file is another user's, or cannot be locked. If a command is writing it, that command's commit fails.
             return false;
         }
     }
@@ -122,12 +124,12 @@ public final class FileReplacement implements AutoCloseable {
         return withSuffix(behindLinks(named.toAbsolutePath()), PART);
     }
 
-    /** A URI keeps the bytes of a name that the locale cannot spell. */
+    /** Appends through a URI, which preserves the bytes of a name that the locale cannot encode. */
     public static Path withSuffix(Path file, String suffix) {
         return Path.of(URI.create(file.toUri() + suffix));
     }
 
-    /** Also where the file is yet to be made. */
+    /** Follows symbolic links, even if their target does not exist yet. */
     private static Path behindLinks(Path named) throws IOException {
         Path path = named;
         for (int links = 0; Files.isSymbolicLink(path); links++) {
@@ -162,12 +164,12 @@ public final class FileReplacement implements AutoCloseable {
         }
     }
 
-    /** Takes the next version, without a buffer. */
+    /** An unbuffered stream for writing the new version. */
     public OutputStream stream() {
         return Channels.newOutputStream(channel);
     }
 
-    /** Who owns the files that this process creates there. */
+    /** The owner of the files that this process creates in the directory. */
     public UserPrincipal owner() throws IOException {
         return Files.getOwner(next);
     }
@@ -187,7 +189,7 @@ public final class FileReplacement implements AutoCloseable {
         commit();
     }
 
-    /** What was written becomes the file. */
+    /** Replaces the file with what has been written. */
     public void commit() throws IOException {
         boolean isPosix = OwnerOnly.hasModes(file);
         if (isPosix && Files.exists(file)) {
@@ -206,7 +208,7 @@ public final class FileReplacement implements AutoCloseable {
         }
     }
 
-    /** A command that has not seen the lock, such as one before 0.6.0, may have put its own unfinished file under the name. */
+    /** Detects that another command has replaced the temporary file. Commands before 0.6.0, for example, ignore the lock. */
     private void requireOwnFile() throws IOException {
         if (Files.size(next) != channel.size()) {
             keepPart();
@@ -240,7 +242,7 @@ public final class FileReplacement implements AutoCloseable {
                         e);
             }
             if (!view.readAttributes().group().equals(old.group())) {
-                // These rights were given to another group.
+                // These permissions were meant for a different group.
                 mode.removeAll(OF_GROUP);
             }
         }
@@ -253,7 +255,7 @@ public final class FileReplacement implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (channel) {
-            // After the move the name may be somebody else's lock.
+            // After the rename, a file with this name may be another command's lock.
             if (!isReplaced && !isKept) {
                 Files.deleteIfExists(next);
             }

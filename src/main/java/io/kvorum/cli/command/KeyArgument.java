@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The key that a command is about: as it is, or as a list spells it. */
+/** A command's key, given either literally or percent-encoded as {@code kvorum list} prints it. */
 public final class KeyArgument {
     public static final String ENCODED = "Percent-encoded key, as printed by \"kvorum list\". Use this instead of KEY.";
 
@@ -35,8 +35,8 @@ public final class KeyArgument {
     /**
      * The parameter after the key.
      *
-     * @param second the one at index 1, null when there is none
-     * @param label what it is called in the help
+     * @param second the positional parameter at index 1, or null
+     * @param label the parameter's name in the help
      */
     public String after(String second, String label) {
         if (encoded == null) {
@@ -48,7 +48,7 @@ public final class KeyArgument {
         return required(first, label);
     }
 
-    /** The same for a parameter that may be left out. */
+    /** The optional parameter after the key, or {@code otherwise} if it was omitted. */
     public String after(String second, String label, String otherwise) {
         return second == null && (encoded == null || first == null) ? otherwise : after(second, label);
     }
@@ -59,9 +59,9 @@ public final class KeyArgument {
     }
 
     /**
-     * Decodes a key from the spelling that lists use.
+     * Decodes a percent-encoded key.
      *
-     * @param usage makes the failure of a command line that cannot be understood
+     * @param usage creates the error for an invalid command line
      */
     public static String decoded(String encoded, Function<String, ParameterException> usage) {
         try {

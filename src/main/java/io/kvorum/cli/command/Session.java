@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** The Vert.x of one client command, as small as it gets, and the bridge from futures to a blocking command. */
+/** A minimal Vert.x instance for one client command, and a way for the command to block on futures. */
 public final class Session implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx(new VertxOptions()
             .setEventLoopPoolSize(1)

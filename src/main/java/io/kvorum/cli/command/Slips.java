@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What was probably meant by a word that no command knows, but other programs do. */
+/** Suggests corrections for common mistakes, such as commands and flags that belong to other programs. */
 public final class Slips {
     private static final Map<String, String> COMMANDS = Map.ofEntries(
             Map.entry("set", "put"),
@@ -37,12 +37,12 @@ public final class Slips {
     private static final Pattern SECRET_FLAG = Pattern.compile(
             "(?i)--?(t|to|tok|toke|([a-z]+-)?token(?!-file$).*|bearer|jwt|auth|authorization|password|secret|api-key)");
 
-    /** Of shells and redis-cli, of regular expressions, and of SQL. */
+    /** The wildcards of shells, redis-cli, regular expressions and SQL. */
     private static final Pattern WILDCARD = Pattern.compile("\\.\\*|[*?\\[]|%$");
 
     private Slips() {}
 
-    /** What to tell when no key has this prefix; empty unless it looks like a pattern. */
+    /** A hint for a prefix that matched no keys; empty unless the prefix looks like a pattern. */
     public static Optional<String> patternHint(String prefix) {
         Matcher wildcard = WILDCARD.matcher(prefix);
         if (!wildcard.find()) {
@@ -54,14 +54,14 @@ public final class Slips {
                 + (plain.isEmpty() ? "; run \"kvorum list\" without a prefix to see all keys" : meant(plain)));
     }
 
-    /** Whether a flag is among the words by which other programs take a secret. */
+    /** Whether the arguments include a flag that other programs use for a secret. */
     static boolean passesSecret(String[] args) {
         return Stream.of(args)
                 .takeWhile(word -> !word.equals("--"))
                 .anyMatch(word -> SECRET_FLAG.matcher(word.split("=", 2)[0]).matches());
     }
 
-    /** A part of a sentence that begins with a semicolon, empty text when nothing comes to mind. */
+    /** A suggestion to append to the error, starting with a semicolon; empty if there is none. */
     static String hint(UnmatchedArgumentException e) {
         CommandLine command = e.getCommandLine();
         List<String> unmatched = e.getUnmatched();
@@ -74,7 +74,7 @@ public final class Slips {
         if (command.getParent() == null && COMMANDS.containsKey(option[0])) {
             return meant(COMMANDS.get(option[0]));
         }
-        // Whatever is a little like the word is suggested; whoever mistypes it mostly begins it right.
+        // Picocli suggests anything remotely similar, but a mistyped word usually has the right first letter.
         return e.getSuggestions().stream()
                 .filter(near -> near.regionMatches(0, option[0], 0, 1))
                 .findFirst()

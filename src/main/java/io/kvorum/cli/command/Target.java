@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which nodes a client command asks, and for how long. */
+/** The connection options of a client command: nodes, timeout, retries and credentials. */
 public final class Target {
     private static final String DEFAULT_SERVER = "localhost:8080";
     private static final Pattern BARE_PORT = Pattern.compile(":?[1-9][0-9]{0,4}");
@@ -48,7 +48,7 @@ public final class Target {
 
     private KvClientOptions known;
 
-    /** The client's options. They are made once, for that may empty a pipe and print warnings. */
+    /** The client's options. They are built only once, because that may drain a pipe and print warnings. */
     public KvClientOptions options(Console console) {
         if (known == null) {
             known = read(console);
@@ -61,7 +61,7 @@ public final class Target {
         Credentials given = credentials(console);
         String local = (given.impliesTls() ? "https://" : "http://") + DEFAULT_SERVER;
         String text = server != null ? server : variable.isBlank() ? local : variable;
-        // Before the split, which would tear a password with a comma from its @.
+        // Check before splitting, because a comma in a password would separate part of it from the @.
         if (Pattern.compile("(^|,|://)[^/]*@").matcher(text).find()) {
             throw usage("A node address must not contain a user name or password. " + CredentialOptions.HOW_TO_PASS);
         }
@@ -79,7 +79,7 @@ public final class Target {
         }
     }
 
-    /** A port alone would be taken for a host. Beside a usable address it only gets a warning, as the command can work. */
+    /** Drops bare ports, which would be mistaken for host names. This is only a warning if a usable address remains. */
     private List<String> withoutBarePorts(List<String> endpoints, Console console) {
         List<String> ports =
                 endpoints.stream().filter(BARE_PORT.asMatchPredicate()).toList();
@@ -103,7 +103,7 @@ public final class Target {
         }
     }
 
-    /** The deadline that was asked for, or null: then the node's own default applies as well. */
+    /** The value of {@code --timeout}, or null, in which case the node also uses its own default. */
     public Duration timeout() {
         if (timeout == null) {
             return null;

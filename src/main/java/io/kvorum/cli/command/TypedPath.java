@@ -9,19 +9,19 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Names of files on the command line. Java spells them by the locale, and under that of cron it knows only ASCII. A path that is
- * made from a URI has the right bytes all the same, as long as it does not pass through a string or a {@code java.io.File}.
+ * Turns file names from the command line into paths. Java encodes file names with the locale's charset, which under cron is ASCII. A path
+ * built from a URI still has the right bytes, unless it passes through a string or a {@code java.io.File}.
  */
 public final class TypedPath {
-    /** What Java writes names of files in. */
+    /** The charset in which Java encodes file names. */
     private static final Charset LOCALE = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
-    /** Linux's name for the working directory, which every locale can spell. */
+    /** Linux's alias for the working directory, which every locale can encode. */
     private static final Path WORKING_DIRECTORY = Path.of("/proc/self/cwd");
 
     private TypedPath() {}
 
-    /** The file whose name has the bytes that were typed, which the locale may read as another text than UTF-8 does. */
+    /** The path with the bytes that were typed, even if the locale decodes them differently from UTF-8. */
     public static Path of(String typed) {
         if (!Files.isDirectory(WORKING_DIRECTORY)) {
             return Path.of(typed);
@@ -39,9 +39,9 @@ public final class TypedPath {
     }
 
     /**
-     * The same file, for code that takes its name as a string.
+     * The typed path, for code that needs it as a string.
      *
-     * @throws CliException when the locale cannot spell it
+     * @throws CliException if the locale cannot encode it
      */
     public static String asText(String typed) {
         String text = of(typed).toString();
@@ -66,8 +66,8 @@ public final class TypedPath {
     }
 
     /**
-     * Java 17 cannot initialize {@code FilePermission} in a working directory that the locale has no name for. Its own logging needs that
-     * class, and so does TLS.
+     * Works around Java 17, which cannot initialize {@code FilePermission} if the locale cannot encode the working directory. The JDK's
+     * logging and TLS both need that class.
      */
     public static void tolerateWorkingDirectory() {
         String directory = System.getProperty("user.dir");

@@ -109,7 +109,7 @@ public final class DeleteCommand extends ClientCommand {
         return keys;
     }
 
-    /** What a script forgot to fill in must not delete everything. */
+    /** Validates the selection, so that an unset variable in a script cannot delete everything. */
     private void check(List<String> keys) {
         if ((keys.isEmpty() ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1) {
             throw usage("Specify exactly one of KEY, --prefix or --all");

@@ -29,13 +29,13 @@ final class Deletion {
         this.options = options;
     }
 
-    /** A client of the addresses that may be used by now. */
+    /** A client for the addresses checked so far. */
     KvClient client() {
         KvClientOptions usable = servers.options();
         return clients.computeIfAbsent(usable.endpoints(), changed -> KvClient.http(session.vertx(), usable));
     }
 
-    /** Tries all of them; the first failure is thrown, and tells how many keys are surely deleted. */
+    /** Tries to delete every key. Then throws the first failure, if any, with the number of keys known to be deleted. */
     void delete(List<String> keys) {
         List<BatchRequest> requests =
                 keys.stream().map(key -> BatchRequest.delete(key, options)).toList();

@@ -69,7 +69,7 @@ public final class ExpireCommand extends ClientCommand {
                                         + QuorumText.acknowledged(result.replicas()));
     }
 
-    /** Until when the value stands, if it ends. */
+    /** The "until" clause for a value that expires, or an empty string. */
     static String until(PutResult result) {
         return result.expires() == null
                 ? ""

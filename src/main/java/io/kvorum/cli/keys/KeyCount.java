@@ -8,14 +8,14 @@ import io.kvorum.port.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts keys on the thread of a command, however many they are. */
+/** Counts any number of keys, on the command's thread. */
 final class KeyCount {
-    /** A count that fails after this long has probably met the timeout of the client or a proxy. */
+    /** A count that fails after this long has probably hit the timeout of the client or a proxy. */
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private KeyCount() {}
 
-    /** A node counts fastest, but in one request. If that takes too long, pages are counted, each with its own timeout. */
+    /** Asks the node to count, which is fastest. If that single request times out, counts page by page, each with its own timeout. */
     static long of(Session session, KvClient client, String prefix, Clock clock) {
         long beganNanos = clock.nanoTime();
         try {

@@ -8,23 +8,23 @@ import io.vertx.core.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Walks through a list of keys on the thread of a command. */
+/** Pages through a key listing on the command's thread. */
 final class KeyPages {
     private static final int PAGE = 1000;
 
     private KeyPages() {}
 
     /**
-     * Takes page after page; the next one is on its way meanwhile.
+     * Passes each page to {@code taker} while prefetching the next.
      *
-     * @param options with the limit of the whole list
-     * @return the last key when the limit left some out; else null
+     * @param options the list options, whose limit applies to all pages together
+     * @return the last key if the limit cut the list short, otherwise null
      */
     static String each(Session session, KvClient client, ListOptions options, Consumer<KeyPage> taker) {
         return each(session, () -> client, options, taker);
     }
 
-    /** The same with a client that may change between pages. */
+    /** Pages through a listing with a client that may change between pages. */
     static String each(Session session, Supplier<KvClient> client, ListOptions options, Consumer<KeyPage> taker) {
         int left = options.limit() == 0 ? Integer.MAX_VALUE : options.limit();
         Future<KeyPage> coming = client.get().list(options.limit(Math.min(left, PAGE)));

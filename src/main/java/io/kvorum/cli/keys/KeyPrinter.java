@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Says how a list of keys looks, page by page, so that a long one takes no memory. */
+/** Formats a key listing page by page, so that a long one need not fit in memory. */
 public interface KeyPrinter {
-    /** The lines for the next entries, without a line end behind the last. */
+    /** The lines for the next entries, without a trailing newline. */
     List<String> lines(List<KeyEntry> entries);
 
     /**
@@ -31,20 +31,20 @@ public interface KeyPrinter {
         return List.of();
     }
 
-    /** One key a line. */
+    /** Prints one key per line. */
     static KeyPrinter keys() {
         return entries ->
                 entries.stream().map(entry -> KeySpelling.of(entry.key())).toList();
     }
 
-    /** One key a line, and its value behind a tab. A prefix has neither. */
+    /** Prints one key per line, followed by a tab and its value. A prefix is printed alone. */
     static KeyPrinter values() {
         return entries -> entries.stream()
                 .map(entry -> KeySpelling.of(entry.key()) + (entry.isPrefix() ? "" : "\t" + shown(entry)))
                 .toList();
     }
 
-    /** The values for a person, in one line: line ends and tabs as JSON writes them, and of bytes only how many. */
+    /** Formats an entry's values on one line. Newlines and tabs are escaped as in JSON, and binary values show only their size. */
     static String shown(KeyEntry entry) {
         return entry.siblings().stream()
                 .filter(sibling -> !sibling.tombstone())
@@ -66,7 +66,7 @@ public interface KeyPrinter {
 
         Columns(boolean values) {
             this.values = values;
-            // A value may have spaces: nothing stands behind it.
+            // The value comes last, because it may contain spaces.
             this.table = values
                     ? new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES", "VALUE")
                     : new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES");
@@ -104,10 +104,10 @@ public interface KeyPrinter {
         }
     }
 
-    /** What a node answers, with an entry a line, however many pages it took. */
+    /** Prints all pages as one JSON document in the node's response format, with one entry per line. */
     final class Document implements KeyPrinter {
         private final boolean hasDelimiter;
-        /** They stand behind all keys, so they wait here until the end. */
+        /** Prefixes follow all keys in the document, so they are buffered until the end. */
         private final JsonArray prefixes = new JsonArray();
 
         private String last;
@@ -130,7 +130,7 @@ public interface KeyPrinter {
             return lines;
         }
 
-        /** Documents as they were stored, for {@code import} takes this list: a number that was parsed may have lost digits. */
+        /** Keeps JSON values as stored, because {@code import} accepts this output and parsing a number may lose digits. */
         public static JsonObject asStored(KeyEntry entry) {
             JsonObject answer = entry.answer();
             JsonArray siblings = answer.getJsonArray("siblings", JsonArray.of(answer));

@@ -2,11 +2,11 @@ package io.kvorum.cli.keys;
 
 import io.kvorum.client.Replicas;
 
-/** The evidence of a write in a few words. */
+/** Describes which replicas acknowledged a write. */
 final class QuorumText {
     private QuorumText() {}
 
-    /** For example {@code ", acknowledged by 2 of 3: node1, node3"}; empty when the answer says nothing. */
+    /** For example {@code ", acknowledged by 2 of 3: node1, node3"}; empty if the response lists no replicas. */
     static String acknowledged(Replicas replicas) {
         return replicas == null
                 ? ""

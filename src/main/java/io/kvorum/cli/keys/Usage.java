@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Sums up the keys below a prefix by directory. They come in order, so one directory ends before the next begins, and only the largest
+ * Totals the keys under a prefix by directory. Keys arrive in order, so each directory ends before the next begins. Only the largest
  * directories and keys are kept.
  */
 final class Usage {
@@ -20,10 +20,10 @@ final class Usage {
     private final PriorityQueue<Sum> keys = new PriorityQueue<>(LARGEST_FIRST.reversed());
     private Sum total;
     private Sum open;
-    /** What every key of the open directory begins with; null before the first one. */
+    /** The prefix of the directory being totalled; null before the first directory. */
     private String openPrefix;
 
-    /** The bytes are those of keys and values. */
+    /** The totals of a directory or key. Sizes include both keys and values. */
     record Sum(String name, long keys, long bytes, long bytesWithoutTtl) {
         Sum plus(Sum other, int sign) {
             return new Sum(
@@ -74,7 +74,7 @@ final class Usage {
                 .orElse(-1);
     }
 
-    /** A directory is named by the deepest one that holds all its keys, which saves the user a command for each level. */
+    /** The deepest directory that contains the name. Showing the deepest common directory saves the user one command per level. */
     private String parent(String name) {
         int end = openPrefix.length();
         for (String delimiter : delimiters) {
@@ -102,7 +102,7 @@ final class Usage {
         return total;
     }
 
-    /** The largest first; to be called after the last key. */
+    /** The largest directories, in descending order. Call this after the last key. */
     List<Sum> directories() {
         closeDirectory();
         return directories.stream().sorted(LARGEST_FIRST).toList();

@@ -108,7 +108,7 @@ public final class UsageCommand extends ClientCommand {
         return IntStream.range(0, array.size()).mapToObj(array::getJsonObject);
     }
 
-    /** Those that apply to any key with the prefix. */
+    /** The quotas that apply to any key with the prefix. */
     private List<JsonObject> quotas() {
         try {
             JsonObject answer = askRaw(RawClient::quotas);
@@ -118,7 +118,7 @@ public final class UsageCommand extends ClientCommand {
                     .map(quota -> quota.put("node", answer.getString("node")))
                     .toList();
         } catch (KvClientException e) {
-            // An older node has no quotas. Any other failure must not cost the result of a long scan.
+            // An older node has no quotas. Other failures only warn, so that the result of a long scan is not lost.
             if (e.status() != FailureCode.NO_SUCH_ROUTE.status()) {
                 console().tell("warning: cannot read the quotas: " + e.detail());
             }

@@ -20,16 +20,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Runs a command, passes signals on to it, and waits until it has ended with all that it started.
+ * Runs a command, forwards signals to it, and waits until it and its descendants have exited.
  *
- * <p>The command stays in the process group of this process, so that it can read the terminal and Ctrl-Z stops both. A signal to that
- * group therefore reaches it without help, and must not be passed on. {@link SignalProbe} tells which signals those are.
+ * <p>The command stays in this process's group, so that it can read the terminal and Ctrl-Z stops both. A signal to the group therefore
+ * reaches the command directly, and must not be forwarded. {@link SignalProbe} detects such signals.
  */
 final class Job implements AutoCloseable {
-    /** Does not begin with KVORUM_, because a node refuses such variables when it does not know them. */
+    /** The variable that marks the job's processes. It must not begin with KVORUM_, because a node rejects unknown variables that do. */
     private static final String MARKER = "_KVORUM_LOCK_JOB";
 
-    /** {@code timeout} and systemd signal this process first, and the others at most so much later. */
+    /** {@code timeout} and systemd signal this process first, and the other processes within this time. */
     private static final long SPREAD_MILLIS = 250;
 
     private static final long IDLE_POLL_MILLIS = 1000;
@@ -48,7 +48,7 @@ final class Job implements AutoCloseable {
     /** When the job was told to end; null before that. */
     private Long endingSinceNanos;
 
-    /** @param grace from when the job is told to end until it is killed */
+    /** @param grace the delay between asking the job to terminate and killing it */
     Job(CaughtSignals signals, Duration grace, Clock clock, Consumer<String> tell) {
         this.signals = signals;
         this.grace = grace;
@@ -60,9 +60,9 @@ final class Job implements AutoCloseable {
     }
 
     /**
-     * Returns the exit status of the command. After a signal, the command is not started.
+     * Runs the command and returns its exit status. If a signal has already arrived, the command is not started.
      *
-     * @param abort ends the job when it completes
+     * @param abort terminates the job when it completes
      */
     int run(List<String> words, Map<String, String> variables, CompletableFuture<?> abort) {
         awaitSignalOfGroup();
@@ -149,7 +149,7 @@ final class Job implements AutoCloseable {
             // timeout signals this process twice: alone, and with its group.
             signals.dropRepeats(signal);
         } else {
-            // Only now, because what a job starts in order to clean up after a signal must not get that signal.
+            // Refresh only here: processes that a job starts to clean up after a signal must not receive it.
             tree.refresh();
         }
         boolean first = signal.terminates() && endingSinceNanos == null;
@@ -168,8 +168,8 @@ final class Job implements AutoCloseable {
     }
 
     /**
-     * Whether a process needs SIGTERM instead, as a background job of a script does for SIGINT. A program that ignores SIGINT alone
-     * has most likely got it, and is cleaning up.
+     * Whether a process ignores the signal and needs SIGTERM instead, as a script's background job does for SIGINT. A program that ignores
+     * SIGINT but not SIGQUIT has most likely received it, and is cleaning up.
      */
     private static boolean isShielded(ProcessHandle process, Signal signal) {
         ProcessStatus status = ProcessStatus.of(process);
@@ -180,7 +180,7 @@ final class Job implements AutoCloseable {
         };
     }
 
-    /** Waits for so long, or until the command ends, a signal is pending or the job is aborted. */
+    /** Waits until the time is up, the command exits, a signal is pending or the job is aborted. */
     private void pause(long millis) {
         if (signals.peek().isEmpty()) {
             awaitEvent(millis);
@@ -202,7 +202,7 @@ final class Job implements AutoCloseable {
         try {
             return events.tryAcquire(millis, MILLISECONDS);
         } catch (InterruptedException e) {
-            // To give up here would free the lock while the job runs.
+            // Giving up here would release the lock while the job is still running.
             return false;
         }
     }

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
 public final class LockCommand extends ClientCommand {
     static final String TOKEN = "KVORUM_LOCK_TOKEN";
 
-    /** The wait goes in steps, so that a signal ends it soon. */
+    /** The lock is awaited in short steps, so that a signal ends the wait promptly. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
     private final Clock clock = new SystemClock();
@@ -155,7 +155,10 @@ public final class LockCommand extends ClientCommand {
         return status;
     }
 
-    /** If the name is a variable that nobody set, the program would be taken for the name, and its first argument would be run. */
+    /**
+     * Requires {@code --} before the command. Otherwise, with an unset variable as the name, the program would become the name and its
+     * first argument would run.
+     */
     private void checkWords() {
         List<String> typed = lockSpec.commandLine().getParseResult().originalArgs();
         if (name.isEmpty() || words == null || typed.indexOf("--") != typed.size() - words.size() - 1) {
@@ -169,7 +172,7 @@ public final class LockCommand extends ClientCommand {
         try {
             return LockOptions.DEFAULT
                     .lease(time("--lease", lease))
-                    // With the grace in the margin, the command is dead before anybody else gets the lock.
+                    // The margin includes the grace period, so the command is dead before anyone else gets the lock.
                     .margin(time("--max-skew", maxSkew).plus(grace))
                     .maxWait(maxWait())
                     .atLeast(atLeast == null ? Duration.ZERO : time("--at-least", atLeast))
@@ -183,7 +186,7 @@ public final class LockCommand extends ClientCommand {
         if (wait != null) {
             return time("--wait", wait);
         }
-        // Machines that waited for a job which shall run once would run it one after the other.
+        // If machines waited for a job that should run only once, each would run it in turn.
         return atLeast != null || skipIfHeld ? Duration.ZERO : ChronoUnit.FOREVER.getDuration();
     }
 
@@ -232,8 +235,8 @@ public final class LockCommand extends ClientCommand {
     }
 
     /**
-     * A wait without a limit might never end if the address is wrong, which is likely when no node answers from the start. The same goes
-     * for a cluster that nobody upgrades.
+     * Whether to stop waiting early. An unlimited wait might never end if the address is wrong, which is likely when no node responds to
+     * the first attempt. The same applies to a cluster that needs an upgrade.
      */
     private boolean isHopeless(RuntimeException failure, boolean first) {
         if (failure instanceof ConflictException refusal) {

@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What Linux tells of a process and Java does not. Elsewhere, and for a process that is gone, all is {@link #UNKNOWN}.
+ * Process details that Linux provides and Java does not. On other systems, and for a process that is gone, they are {@link #UNKNOWN}.
  *
- * @param zombie whether it has ended, but its parent has not noticed
- * @param ignored a bit for each signal, the lowest for number 1
+ * @param zombie whether the process has exited but has not been reaped
+ * @param ignored a bit mask of the ignored signals, with signal 1 in the lowest bit
  */
 record ProcessStatus(boolean zombie, long group, long session, long ignored) {
     static final ProcessStatus UNKNOWN = new ProcessStatus(false, 0, 0, 0);
@@ -26,7 +26,7 @@ record ProcessStatus(boolean zombie, long group, long session, long ignored) {
         if (fields.length < 31) {
             return UNKNOWN;
         }
-        // A process whose first thread has ended shows as a zombie while its other threads work on.
+        // A process whose main thread has exited shows as a zombie, even while its other threads are running.
         boolean zombie = fields[0].equals("Z") && Long.parseLong(fields[17]) <= 1;
         return new ProcessStatus(
                 zombie, Long.parseLong(fields[2]), Long.parseLong(fields[3]), Long.parseUnsignedLong(fields[30]));

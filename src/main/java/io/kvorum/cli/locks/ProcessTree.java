@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A command and the processes that it has started. A process whose parent has ended is no descendant any more. So those that were seen
- * once are remembered, and the others are found by a variable that they have inherited.
+ * A command and the processes that it has started. An orphan no longer shows up as a descendant. Processes are therefore remembered once
+ * seen, and unseen orphans are found by an inherited environment variable.
  */
 final class ProcessTree {
     private final ProcessHandle command;
@@ -21,7 +21,7 @@ final class ProcessTree {
         members.add(command);
     }
 
-    /** As of the last look. */
+    /** The processes as of the last refresh. */
     List<ProcessHandle> members() {
         return List.copyOf(members);
     }
@@ -37,7 +37,7 @@ final class ProcessTree {
                 .toList();
     }
 
-    /** Adds new descendants, and removes what has ended. */
+    /** Adds new descendants, and removes processes that have exited. */
     void refresh() {
         members.removeIf(ProcessTree::hasExpired);
         roots().forEach(root -> root.descendants().forEach(members::add));
@@ -66,14 +66,17 @@ final class ProcessTree {
         return ProcessStatus.of(process).group() == own.group();
     }
 
-    /** What {@code setsid} and {@code nohup} leave. If this process runs under {@code nohup} itself, all inherit that. */
+    /**
+     * Recognizes processes started with {@code setsid} or {@code nohup}. The latter cannot be detected if this process itself runs under
+     * {@code nohup}, which all children inherit.
+     */
     private boolean isDaemon(ProcessHandle process) {
         ProcessStatus status = ProcessStatus.of(process);
         return status.session() != own.session()
                 || (status.ignores(ProcessStatus.SIGHUP) && !own.ignores(ProcessStatus.SIGHUP));
     }
 
-    /** In a container there may be nobody who reaps orphans. */
+    /** Zombies count as exited, because a container may have no process that reaps orphans. */
     private static boolean hasExpired(ProcessHandle process) {
         return !process.isAlive() || ProcessStatus.of(process).zombie();
     }

@@ -12,11 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * An idle shell that reports the signals it gets. Java does not tell who sent a signal, or to whom else. But nobody signals this shell
- * alone, so a signal that it got too went to a whole group of processes. Where the shell cannot run, the probe reports nothing.
+ * An idle shell that reports the signals it receives. Java does not reveal who sent a signal, or who else received it. Nobody signals this
+ * shell individually, so any signal that it receives went to a whole group of processes. If the shell cannot run, the probe reports
+ * nothing.
  */
 final class SignalProbe implements AutoCloseable {
-    /** Answers each line with an empty one, after the traps that are due. A trap makes {@code read} fail as the end of input does. */
+    /** Answers each line with an empty one, after running pending traps. A trap makes {@code read} fail, just as the end of input does. */
     private static final String ANSWER =
             "trap '' QUIT; while :; do trapped=; if read -r line; then echo; elif [ -z \"$trapped\" ]; then exit; fi; done";
 
@@ -38,27 +39,27 @@ final class SignalProbe implements AutoCloseable {
         } catch (IOException noShell) {
             shell = null;
         }
-        // The first answer says that the traps are set.
+        // The first answer confirms that the traps are set.
         update();
     }
 
-    /** Gets what a terminal, {@code timeout} and {@code kill -- -PGID} send to the process group of this process. */
+    /** A probe for the signals that a terminal, {@code timeout} or {@code kill -- -PGID} sends to this process's group. */
     static SignalProbe inProcessGroup(List<Integer> signals) {
         return new SignalProbe(List.of(), signals);
     }
 
-    /** Gets only what goes to processes of all groups, as when systemd stops a service. */
+    /** A probe for the signals that reach other process groups too, as when systemd stops a service. */
     static SignalProbe outsideProcessGroup(List<Integer> signals) {
         return new SignalProbe(List.of("setsid"), signals);
     }
 
-    /** Whether any signal has come that was not taken yet. */
+    /** Whether any signal has arrived and has not been taken yet. */
     boolean sawAny() {
         update();
         return !seen.isEmpty();
     }
 
-    /** Whether this signal has come since it was last taken. */
+    /** Whether this signal has arrived since it was last taken. */
     boolean take(int signal) {
         update();
         return seen.remove(signal);

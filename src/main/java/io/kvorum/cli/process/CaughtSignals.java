@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Catches the signals that would end this process, until it is closed, and keeps them for {@code Job}. Thread-safe. */
 public final class CaughtSignals implements AutoCloseable {
-    /** SIGQUIT is missing because the JVM lets nobody catch it. It prints its threads then, and goes on. */
+    /** SIGQUIT is omitted because the JVM reserves it: it prints a thread dump and keeps running. */
     private static final List<String> NAMES = List.of(
             "HUP", "INT", "TERM", "USR1", "USR2", "ALRM", "ABRT", "VTALRM", "PROF", "XCPU", "IO", "PWR", "SYS", "TRAP",
             "STKFLT");
@@ -25,12 +25,12 @@ public final class CaughtSignals implements AutoCloseable {
      * @param name without "SIG"
      */
     public record Signal(String name, int number, long arrivalNanos) {
-        /** Whether it tells the job to end. What the other signals mean is up to the job. */
+        /** Whether the signal asks the job to terminate. The meaning of other signals is up to the job. */
         public boolean terminates() {
             return TERMINATING.contains(name);
         }
 
-        /** As a shell reports a process that this signal has ended. */
+        /** The status that a shell reports for a process killed by this signal. */
         public int exitStatus() {
             return 128 + number;
         }

@@ -22,7 +22,7 @@ public final class ChildProcess {
 
     public static final int CANNOT_RUN = 127;
 
-    /** Turns the octal escapes in its arguments into bytes, and becomes the command. The dot keeps line ends at the end of a word. */
+    /** Decodes the octal escapes in its arguments, and then execs the command. The dot preserves an argument's trailing newlines. */
     private static final String UNESCAPE = "for kvorum_word do shift; kvorum_word=$(printf '%b.' \"$kvorum_word\");"
             + " set -- \"$@\" \"${kvorum_word%.}\"; done; exec \"$@\"";
 
@@ -33,11 +33,11 @@ public final class ChildProcess {
     /**
      * Starts the command without waiting for it.
      *
-     * @param variables what the command gets beside the environment of this process
+     * @param variables added to the environment that the command inherits
      */
     public static Process start(List<String> words, Map<String, String> variables) {
         ProcessBuilder builder = new ProcessBuilder(withQuitUnblocked(inAnyLocale(words))).inheritIO();
-        // The token was given for the lock. Builds and scripts print their environment, and hand it on.
+        // The token is meant only for the lock. Builds and scripts often print their environment or pass it on.
         builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
         builder.environment().putAll(variables);
         try {
@@ -49,9 +49,10 @@ public final class ChildProcess {
     }
 
     /**
-     * Starts a line of shell whose standard input is a pipe from this process.
+     * Starts a shell command whose standard input is a pipe from this process.
      *
-     * @param variables any text but NUL. They travel as octal escapes, which a first shell undoes, because Java encodes them by the locale
+     * @param variables any text without NUL. Java would encode the values with the locale's charset, so they are passed as octal escapes,
+     *     which an outer shell decodes
      */
     public static Process startLine(String line, Map<String, String> variables) {
         StringBuilder unescape = new StringBuilder();
@@ -71,8 +72,8 @@ public final class ChildProcess {
     }
 
     /**
-     * The children of Java 17 begin with SIGQUIT blocked, so that Ctrl-\ would not reach them. The {@code env} of GNU can undo that. A
-     * program that is missing does not go through it, so that the failure is ours to report.
+     * Runs the command through GNU {@code env} to unblock SIGQUIT. Java 17 blocks it in child processes, so Ctrl-\ would not reach them. A
+     * missing program is not wrapped, so that this process reports the failure.
      */
     private static List<String> withQuitUnblocked(List<String> words) {
         String program = words.get(0);
@@ -94,7 +95,7 @@ public final class ChildProcess {
         return candidates.anyMatch(file -> file.isFile() && file.canExecute());
     }
 
-    /** Java encodes arguments by the locale. Under that of cron, all characters beyond ASCII would become question marks. */
+    /** Escapes non-ASCII arguments. Java encodes them with the locale's charset, which under cron turns them into question marks. */
     private static List<String> inAnyLocale(List<String> words) {
         boolean isAscii = words.stream().flatMapToInt(String::chars).allMatch(c -> c < 0x80);
         return isAscii || !Files.isExecutable(Path.of(SHELL))
@@ -113,7 +114,10 @@ public final class ChildProcess {
         return ascii.toString();
     }
 
-    /** Java itself can send only SIGTERM and SIGKILL. Where there is no shell, SIGTERM stands in for the signals that end a job. */
+    /**
+     * Sends a signal through the shell, because Java can send only SIGTERM and SIGKILL. Without a shell, SIGTERM replaces any terminating
+     * signal.
+     */
     public static void send(Signal signal, List<ProcessHandle> receivers) {
         if (receivers.isEmpty()) {
             return;

@@ -9,29 +9,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signals as calls. The JVM's own answer to them, shutdown hooks, knows neither an exit status of our choice
- * nor a second signal; {@code sun.misc.Signal} does, and is reached by reflection because it is no part of Java SE.
+ * Installs signal handlers. Shutdown hooks can neither choose the exit status nor react to a second signal, so this uses
+ * {@code sun.misc.Signal}. That class is not part of Java SE, and is accessed by reflection.
  */
 public final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
-    /** @param undo gives the signal back to the handler that it had before */
+    /**
+     * An installed handler.
+     *
+     * @param undo restores the signal's previous handler
+     */
     record Registration(int number, Runnable undo) {}
 
     private Signals() {}
 
-    /** Runs the handler at each SIGTERM and SIGINT, on a thread of the JVM's. */
+    /** Runs the handler on a JVM thread for each SIGTERM and SIGINT. */
     public static void onTermination(Runnable handler) {
         handle("TERM", handler);
         handle("INT", handler);
     }
 
-    /**
-     * Runs the handler when the terminal is gone, on a thread of the JVM's. A process that was started to outlive it, as by
-     * {@code nohup}, goes on ignoring that.
-     */
+    /** Runs the handler on a JVM thread when the terminal closes. A process started with {@code nohup} keeps ignoring SIGHUP. */
     public static void onHangUp(Runnable handler) {
-        // Windows has none.
+        // Windows has no SIGHUP.
         if (File.separatorChar == '/') {
             handle("HUP", handler);
         }
@@ -50,9 +51,9 @@ public final class Signals {
     }
 
     /**
-     * Passes the number of a signal to the handler each time it comes, on a thread of the JVM's.
+     * Calls the handler on a JVM thread, with the signal's number, each time the signal arrives.
      *
-     * @return empty when this system has no such signal, or this process was started to ignore it, which its children shall inherit
+     * @return empty if the system has no such signal, or if the process was started with it ignored, which child processes must inherit
      */
     static Optional<Registration> register(String name, IntConsumer handler) {
         try {

@@ -15,18 +15,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes log lines on a thread of its own, so that no event loop waits for whoever reads them, and all that gathered in a
- * moment at once: to wake a thread and to call the kernel for each line costs more than the line.
+ * Writes log lines on its own thread, so that no event loop waits for the log's reader. Lines are batched, because a thread wakeup and a
+ * system call cost more than the line itself.
  *
- * <p>A reader that hangs costs lines and never stalls the node: when the queue is nearly full, those at INFO and below go
- * first, but for the audit trail. Callable from any thread.
+ * <p>If the reader hangs, lines are dropped and the node keeps running. When the queue is nearly full, lines at INFO and below are dropped
+ * first, except for the audit trail. Callable from any thread.
  */
 final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CAPACITY = 8_192;
     private static final int RESERVED = CAPACITY / 10;
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** So many lines end a gathering early, long before one could be dropped. */
+    /** This many queued lines end a batch early, long before any would be dropped. */
     private static final int ENOUGH = CAPACITY / 16;
 
     private static final long LAST_LINES_MILLIS = 2_000;
@@ -37,13 +37,13 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final Thread writer = new Thread(this::write, "kvorum-log");
     private volatile boolean stopping;
 
-    /** Whether the gathering is to end now. Warnings and the audit trail do not wait for others. */
+    /** Whether to write the batch now. Warnings and audit lines do not wait for more lines. */
     private volatile boolean due;
 
     /**
-     * Prepares the queue; {@link #start} begins to write.
+     * Creates the queue, which writes nothing until {@link #start}.
      *
-     * @param out flushed after each gathering, never closed
+     * @param out flushed after each batch, and never closed
      */
     LogQueue(Encoder<ILoggingEvent> encoder, OutputStream out) {
         this.encoder = encoder;
@@ -91,7 +91,7 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    /** Waits for a line, and a moment for more of them; takes what is there when it is the last time. */
+    /** Waits for a line, and then briefly for more. The last batch takes what is queued without waiting. */
     private void gather(List<ILoggingEvent> gathered, boolean last) {
         if (!last) {
             try {
@@ -100,14 +100,14 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
                     LockSupport.parkNanos(GATHERING_NANOS);
                 }
             } catch (InterruptedException stopped) {
-                // The flag is looked at before the next gathering.
+                // The writer checks the stopping flag before the next batch.
             }
         }
         due = false;
         queue.drainTo(gathered);
     }
 
-    /** Returns when the last line is written, or could not be for too long. */
+    /** Blocks until the queued lines are written, or until a short timeout. */
     @Override
     public void stop() {
         if (!isStarted()) {

@@ -14,7 +14,7 @@ import io.kvorum.config.LogFormat;
 import java.io.BufferedOutputStream;
 import org.slf4j.LoggerFactory;
 
-/** Points the log to standard output in the configured form, through a queue so that no event loop waits for it. */
+/** Sends the log to standard output in the configured format, through a queue so that no event loop blocks on it. */
 public final class Logging {
     private static final int BUFFER = 64 * 1024;
 
@@ -35,7 +35,7 @@ public final class Logging {
         context.getLogger("kvorum").setLevel(level);
     }
 
-    /** Has the audit trail written whatever the level is. */
+    /** Enables the audit trail regardless of the log level. */
     static void keepAuditTrail() {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(Audit.LOGGER)
@@ -51,7 +51,7 @@ public final class Logging {
         if (format == LogFormat.JSON) {
             JsonEncoder json = new JsonEncoder();
             json.setContext(context);
-            // A line as a person would read it; the pattern and its arguments say the same again, in parts.
+            // Log only the formatted message, because its pattern and arguments would repeat it.
             json.setWithFormattedMessage(true);
             json.setWithMessage(false);
             json.setWithArguments(false);

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a node as a process of its own: configuration, log, signals, exit status. */
+/** Runs a node as a standalone process, and handles its configuration, logging, signals and exit status. */
 public final class NodeLauncher implements ServerLauncher {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLauncher.class);
 
@@ -45,10 +45,10 @@ public final class NodeLauncher implements ServerLauncher {
     }
 
     /**
-     * Blocks until the node ended.
+     * Blocks until the node has stopped.
      *
-     * @return 0 after a graceful stop, 2 when the configuration is not valid, 5 when the node did not start and may do so later,
-     *     3 when it ran out of memory, 1 for any other failure
+     * @return 0 after a graceful stop, 2 for an invalid configuration, and 3 if memory ran out. 5 means that another start may succeed, and
+     *     1 means any other failure
      */
     @Override
     public int run(ServerArgs args) {
@@ -94,7 +94,7 @@ public final class NodeLauncher implements ServerLauncher {
                     "Effective configuration: {}",
                     PlainJson.encode(loaded.config().toJson()));
         }
-        // No warning, because the layers are there to override each other.
+        // These are not warnings, because configuration layers are meant to override each other.
         loaded.overridden().forEach(value -> LOG.info("{}", value));
         loaded.fileWarnings().forEach(LOG::warn);
     }
@@ -103,7 +103,7 @@ public final class NodeLauncher implements ServerLauncher {
         return LoadedConfig.of(args.conf(), args.env(), args.flags());
     }
 
-    /** Reads the changed file. Whoever has just edited a value expects it to apply, so one that is overridden gets a warning. */
+    /** Reloads the changed file. A newly edited value that is overridden gets a warning, because the user expects it to apply. */
     static KvorumConfig reload(ServerArgs args, LoadedConfig atStart) {
         LoadedConfig now = load(args);
         now.overridden().stream()
@@ -114,7 +114,7 @@ public final class NodeLauncher implements ServerLauncher {
         return now.config();
     }
 
-    /** An application has the event bus; a process of its own could be asked nothing. */
+    /** A standalone node is unreachable without HTTP. Only an embedding application can use the event bus instead. */
     private static void requirePort(KvorumConfig config) {
         if (!config.http().listens()) {
             throw new ConfigException(List.of(new ConfigError(
@@ -125,7 +125,7 @@ public final class NodeLauncher implements ServerLauncher {
         }
     }
 
-    /** The node itself remembers where names lead, and not for long: a restarted container may have another address. */
+    /** Disables the JDK's DNS cache, because a restarted container may have a new address. The node has its own short-lived cache. */
     private static void rememberNoNames() {
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
@@ -135,7 +135,7 @@ public final class NodeLauncher implements ServerLauncher {
         Vertx vertx = Vertx.builder()
                 .withTransport(transport)
                 .with(new VertxOptions()
-                        // One class loader has everything, and each event would set it anew.
+                        // There is only one class loader, so setting it for each event is wasted work.
                         .setDisableTCCL(true)
                         .setEventLoopPoolSize(eventLoops)
                         .setFileSystemOptions(new FileSystemOptions()
@@ -204,7 +204,7 @@ public final class NodeLauncher implements ServerLauncher {
         return status;
     }
 
-    /** What clients get depends on more than the node's own word; and an archive of classes then has those of a request. */
+    /** Checks readiness over HTTP, as a client would. This also loads a request's classes, so that a class archive includes them. */
     private static Future<?> askOnce(Vertx vertx, String host, int port) {
         Address address = new Address(Address.isWildcard(host) ? Address.LOOPBACK : host, port);
         RawClient client = RawClient.http(vertx, KvClientOptions.of(address.toString()));

@@ -10,15 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The process of a node, from before it starts to its exit status. Whoever tells it to stop is heard all the time. May be used
- * from any thread.
- */
+/** The lifecycle of a node's process, from startup to exit status. It accepts a stop request at any point. Thread-safe. */
 final class NodeRun {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
     private static final int SECOND_SIGNAL = 130;
 
-    /** No supervisor kills a node that hangs while it stops by itself. An unfinished snapshot loses nothing. */
+    /**
+     * Limits the shutdown, because no supervisor kills a node that hangs while stopping on its own. An unfinished snapshot loses nothing.
+     */
     private static final long STOP_MINUTES = 10;
 
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -32,8 +31,7 @@ final class NodeRun {
     static NodeRun begin() {
         NodeRun run = new NodeRun();
         Signals.onTermination(run::terminate);
-        // A terminal that is closed may say so twice, and a service manager beside its SIGTERM: this one never forces
-        // the end.
+        // SIGHUP never forces an exit: a closing terminal may send it twice, and a service manager along with SIGTERM.
         Signals.onHangUp(() -> run.stop(Exit.OK));
         return run;
     }
@@ -51,7 +49,7 @@ final class NodeRun {
         synchronized (this) {
             node = running;
         }
-        // A volume may find only at an fsync that it is full, and have room at the next start.
+        // A volume may report that it is full only on fsync, and may have space again at the next start.
         running.failure().onFailure(failure -> stop(StartFailures.exitStatus(failure)));
     }
 
@@ -61,8 +59,10 @@ final class NodeRun {
     }
 
     /**
-     * Stops the node, once, and ends the run with this status or, when it did not stop cleanly, with that of an error. A node that
-     * still starts is left as it is: reading its log may take minutes, and a kill harms it no more than it harms any other.
+     * Stops the node and ends the run with this status; an unclean stop turns success into an error. Only the first call counts.
+     *
+     * <p>A node that is still starting is not waited for. Replaying its log may take minutes, and a kill is as safe then as at any other
+     * time.
      */
     synchronized void stop(int status) {
         if (stopping) {
@@ -84,7 +84,7 @@ final class NodeRun {
         });
     }
 
-    /** Blocks until the run has ended; yields its exit status. */
+    /** Blocks until the run has ended, and returns its exit status. */
     int await() {
         try {
             return ended.join();

@@ -8,12 +8,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the {@code server} command was given, not yet judged: the configuration's own rules say what is valid.
+ * The unvalidated arguments of the {@code server} command. The configuration's own rules validate them.
  *
- * @param conf the configuration file of {@code --conf} or {@code KVORUM_CONF}
- * @param flags dotted path of a field to its text, for example {@code http.port} to {@code 8081}
- * @param salvage whether to set damaged files aside and start with what is good
- * @param checkConfig whether to check the configuration and not start
+ * @param conf the configuration file from {@code --conf} or {@code KVORUM_CONF}
+ * @param flags settings by dotted path, for example {@code 8081} for {@code http.port}
+ * @param salvage whether to set damaged files aside and start with the readable data
+ * @param checkConfig whether to check the configuration instead of starting
  * @param stopWhenReady whether to stop as soon as the node is ready
  * @param env the process environment
  */

@@ -1,10 +1,10 @@
 package io.kvorum.cli.server;
 
-/** Starts a node and runs it to its end; the command line only reads the flags. */
+/** Runs a node on behalf of the {@code server} command, which only parses the flags. */
 @FunctionalInterface
 public interface ServerLauncher {
     /**
-     * Runs a node until it was told to stop, or only checks its configuration.
+     * Runs a node until it is told to stop, or only checks its configuration.
      *
      * @return the exit status, one of {@code FailureCode.Exit}
      */

@@ -10,15 +10,12 @@ import java.net.BindException;
 import java.net.UnknownHostException;
 import java.util.Set;
 
-/**
- * Tells a start that may succeed later, as it is, from one that needs somebody: a service manager tries the first again and
- * leaves the second alone.
- */
+/** Distinguishes transient startup failures from those that need an operator, so that a service manager retries only the former. */
 final class StartFailures {
-    // errno(3) of Linux, as the native transports hand it on: EADDRINUSE, EADDRNOTAVAIL.
+    // Linux's EADDRINUSE and EADDRNOTAVAIL, negated as the native transports report them. See errno(3).
     private static final Set<Integer> ADDRESS_NOT_FREE_YET = Set.of(-98, -99);
 
-    /** The status of a JVM that ends by -XX:+ExitOnOutOfMemoryError. */
+    /** The exit status that -XX:+ExitOnOutOfMemoryError produces. */
     private static final int OUT_OF_MEMORY = 3;
 
     private StartFailures() {}
@@ -38,7 +35,7 @@ final class StartFailures {
 
     private static boolean mayPass(Throwable cause) {
         if (cause instanceof KvorumException known) {
-            // Of other members: who starts again asks them again.
+            // These failures come from other members, which the next start contacts again.
             return known.code().retryable() || known.code() == FailureCode.OUTCOME_UNKNOWN;
         }
         if (cause instanceof StorageException refusal) {

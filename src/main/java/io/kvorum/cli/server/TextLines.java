@@ -9,8 +9,8 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
 
 /**
- * Log lines for people. A busy node writes dozens in a millisecond that differ only in their message, so what stands before the message
- * is made once for all of them. A pattern layout would load all of Logback's converters at each start. Used on the log's thread.
+ * Formats log lines as text. A busy node logs dozens of lines per millisecond that differ only in their message, so they share one
+ * formatted prefix. A pattern layout would load all of Logback's converters at each start. Used on the log's thread.
  */
 final class TextLines extends LayoutBase<ILoggingEvent> {
     private static final int LEVEL_WIDTH = 5;

@@ -8,18 +8,18 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The kernel's interfaces to sockets, as far as this machine has them. */
+/** Chooses among the socket transports that this machine supports. */
 final class Transports {
     private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
 
     private Transports() {}
 
     /**
-     * Starts something on the transport that is wanted, or on the best one that works. Only a start shows whether io_uring does:
-     * older kernels give a process a small ring, and then no memory for those that are needed.
+     * Calls {@code starting} with the requested transport, or with the best one that works. Only a real start shows whether io_uring works:
+     * older kernels allow one small ring, but lack the memory for those needed.
      *
-     * @param starting throws what it likes when the transport does not work
-     * @throws IllegalStateException when the one that is wanted cannot be used here; the message says why
+     * @param starting may throw any runtime exception if the transport does not work
+     * @throws IllegalStateException if the requested transport is unavailable; the message says why
      */
     static <T> T start(SocketTransport wanted, Function<Transport, T> starting) {
         return switch (wanted) {

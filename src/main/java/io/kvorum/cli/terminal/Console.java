@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a command sees of the process: its streams, always UTF-8 whatever the locale, and its environment.
+ * A command's standard streams and environment. Text is always UTF-8, whatever the locale.
  *
- * @param out bytes, because a value is bytes
- * @param err shows control characters as text
- * @param rawErr the same stream, for the carriage return of a progress bar
- * @param watched whether {@code err} is a terminal, so that a line may be written over
- * @param answered whether {@code in} is one too, so that somebody can answer a question
+ * @param out a byte stream, because values may be binary
+ * @param err escapes control characters
+ * @param rawErr the same stream without escaping, for the carriage return of a progress bar
+ * @param watched whether {@code err} is a terminal, so that a line can be overwritten
+ * @param answered whether {@code in} is a terminal too, so that the user can answer a prompt
  */
 public record Console(
         InputStream in,
@@ -29,7 +29,7 @@ public record Console(
         Map<String, String> env,
         boolean watched,
         boolean answered) {
-    /** One of ours or a JWT, typed where a name or a path belongs. */
+    /** Matches a Kvorum token or a JWT, so that errors can mask one that was typed in place of a name or path. */
     private static final Pattern TOKEN = Pattern.compile("kvt_[\\w-]{43}|\\beyJ[\\w-]++\\.eyJ[\\w-]++\\.[\\w-]++");
 
     public Console {
@@ -40,7 +40,7 @@ public record Console(
         return new Console(in, out, writer(new TerminalOutput(err)), writer(err), env, false, false);
     }
 
-    /** The same, with a terminal behind {@code err}, and behind {@code in} when somebody can answer there. */
+    /** A copy whose {@code err} is a terminal. {@code answering} says whether {@code in} is one too. */
     public Console watching(boolean answering) {
         return new Console(in, out, err, rawErr, env, true, answering);
     }
@@ -54,15 +54,15 @@ public record Console(
         return writer(out);
     }
 
-    /** Prints text and a line end. What a node said stays text: a terminal would obey control characters in it. */
+    /** Prints a line. Control characters are escaped, because a terminal would interpret any that came from a node. */
     public void println(String text) {
         print((TerminalOutput.visible(text) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Prints bytes, which reach a file or a pipe as they are.
+     * Prints bytes, which reach a file or a pipe unchanged.
      *
-     * @throws UncheckedIOException when nobody reads any more
+     * @throws UncheckedIOException if the write fails, for example because the pipe is closed
      */
     public void print(byte[] bytes) {
         try {
@@ -73,19 +73,19 @@ public record Console(
         }
     }
 
-    /** Tells a person how a long command gets on, in one line that is no part of its result. */
+    /** Prints a one-line status message to stderr, apart from the command's result. */
     public void tell(String sentence) {
         err.println("kvorum: " + sentence.strip().replaceAll("\\s*\\R\\s*", " "));
         err.flush();
     }
 
-    /** Writes over the beginning of the last line of a terminal. */
+    /** Overwrites the start of the terminal's current line. */
     public void overwriteLine(String text) {
         rawErr.print("\r" + TerminalOutput.visible(text));
         rawErr.flush();
     }
 
-    /** Whether a person says yes. Nobody does where {@link #answered} is false. */
+    /** Asks the user for confirmation. Call this only if {@link #answered} is true. */
     public boolean agrees(String question) {
         err.print(question + " [y/N] ");
         err.flush();

@@ -2,13 +2,13 @@ package io.kvorum.cli.terminal;
 
 import java.util.Locale;
 
-/** Numbers as people read them. */
+/** Formats numbers for display. */
 public final class Figures {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
     private Figures() {}
 
-    /** Rounding must not turn some keys into none or all. */
+    /** Formats a fraction as a percentage, without ever rounding to 0% or 100%. */
     public static String percent(double share) {
         double shown = share == 0 || share == 1 ? share : Math.max(0.001, Math.min(0.999, share));
         return String.format(Locale.ROOT, "%.1f%%", shown * 100);
@@ -24,7 +24,7 @@ public final class Figures {
                 : String.format(Locale.ROOT, "%dh%02dm", seconds / 3_600, seconds / 60 % 60);
     }
 
-    /** Null for null. */
+    /** Formats a size in binary units; returns null for null. */
     public static String size(Long bytes) {
         if (bytes == null) {
             return null;

@@ -3,7 +3,7 @@ package io.kvorum.cli.terminal;
 import java.util.Locale;
 import picocli.CommandLine.Option;
 
-/** How an answer is printed. */
+/** A command's output format. */
 public enum Format {
     TEXT,
     JSON;
@@ -13,7 +13,7 @@ public enum Format {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** {@code -o} of the commands that print no value. */
+    /** The {@code -o} option of the commands that offer only text and JSON. */
     public static final class Choice {
         @Option(
                 names = {"-o", "--output"},

@@ -6,21 +6,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * How a key stands in a list, so that a shell, {@code xargs} and {@code read} hand it on as one word, unchanged, and a terminal
- * obeys nothing in it. Most keys stand as they are. Any other is {@code --key=} and its percent-encoded text: an option that
- * the commands take instead of a key, which no plain key can be mistaken for.
+ * How a listing prints a key. A shell, {@code xargs} and {@code read} pass the result on unchanged as one word, and a terminal interprets
+ * nothing in it.
+ *
+ * <p>Most keys are printed literally. Any other is printed as {@code --key=} followed by its percent-encoding. Commands accept this option
+ * in place of a key, and no literal key can be mistaken for it.
  */
 public final class KeySpelling {
     public static final String OPTION = "--key";
 
     private static final String ENCODED = OPTION + "=";
     private static final String PLAIN = "%+,-./:=@^_~";
-    /** To some shell these say something at the beginning of a word. */
+    /** These characters have a special meaning at the start of a word, to commands or to some shells. */
     private static final String NEVER_FIRST = "-=~";
 
     private KeySpelling() {}
 
-    /** The word that stands for a key. */
+    /** The key as a listing prints it. */
     public static String of(String key) {
         boolean plain = key.codePoints().allMatch(c -> isPlain(c)) && NEVER_FIRST.indexOf(key.charAt(0)) < 0;
         if (plain) {
@@ -58,18 +60,18 @@ public final class KeySpelling {
     }
 
     /**
-     * The key that a word stands for, wherever only words of a list are given.
+     * Parses a key as a listing prints it, whether literal or encoded.
      *
-     * @throws IllegalArgumentException saying what is wrong with its encoding
+     * @throws IllegalArgumentException if the encoding is invalid
      */
     public static String read(String word) {
         return word.startsWith(ENCODED) ? decode(word.substring(ENCODED.length())) : word;
     }
 
     /**
-     * The key that the option's value stands for.
+     * Decodes the value of {@code --key}.
      *
-     * @throws IllegalArgumentException saying what is wrong with its encoding
+     * @throws IllegalArgumentException if the encoding is invalid
      */
     public static String decode(String encoded) {
         byte[] raw = encoded.getBytes(StandardCharsets.UTF_8);

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.function.LongToDoubleFunction;
 
 /**
- * Tells a person how a long command gets on: a bar in a terminal, the parts of a file that were not taken, and how far it came when it
- * ends too early, whoever ended it.
+ * Reports the progress of a long command. It draws a bar on a terminal and lists rejected lines. If the command ends early, even by a
+ * signal, it says how far the command got.
  */
 public final class Progress implements Report, AutoCloseable {
     private static final long PAUSE_NANOS = 200_000_000;
@@ -28,17 +28,17 @@ public final class Progress implements Report, AutoCloseable {
     private int width;
 
     private boolean done;
-    /** Neighbours of which the same is to be said. */
+    /** The current run of consecutive lines that were rejected for the same reason. */
     private long firstRefused;
 
     private long lastRefused;
     private String reason;
 
     /**
-     * Begins.
+     * Starts reporting.
      *
-     * @param part how much is done when so many keys are there, from 0 to 1; NaN when nobody knows
-     * @param goOn what to do when it ends too early, a sentence
+     * @param part maps the number of finished keys to the fraction done, from 0 to 1, or NaN if unknown
+     * @param goOn a sentence that tells the user what to do after an interruption
      */
     public Progress(Console console, LongToDoubleFunction part, String goOn) {
         this(console, part, goOn, new SystemClock());
@@ -133,7 +133,7 @@ public final class Progress implements Report, AutoCloseable {
         }
     }
 
-    /** All went well. */
+    /** Marks the work as finished, so that closing reports no interruption. */
     public void done() {
         done = true;
     }
@@ -150,7 +150,7 @@ public final class Progress implements Report, AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(farewell);
         } catch (IllegalStateException ending) {
-            // It is running, and says what is to say.
+            // The shutdown hook is already running, and reports the interruption.
             return;
         }
         tellRefused();

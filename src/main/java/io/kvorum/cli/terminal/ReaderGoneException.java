@@ -2,7 +2,7 @@ package io.kvorum.cli.terminal;
 
 import java.io.IOException;
 
-/** Nobody reads the rest of the output, as with {@code | head}: the command ends, and nothing went wrong. */
+/** The reader closed the output pipe, as {@code | head} does. The command then ends successfully. */
 public final class ReaderGoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The bytes that the process prints. A pipe that nobody reads any more throws {@link ReaderGoneException}. */
+/** The process's standard output. Writing to a closed pipe throws {@link ReaderGoneException}. */
 public final class StandardOutput extends FilterOutputStream {
     private static final Path DESCRIPTOR = Path.of("/proc/self/fd/1");
 
@@ -37,7 +37,7 @@ public final class StandardOutput extends FilterOutputStream {
         }
     }
 
-    /** A pipe fails in no other way. The message alone will not do: the system writes it in the user's language. */
+    /** Whether the output is a pipe, which fails only when closed. The error message is just a fallback, because it is localized. */
     private static boolean isPipe(IOException failure) {
         try {
             return Files.readSymbolicLink(DESCRIPTOR).toString().startsWith("pipe:");

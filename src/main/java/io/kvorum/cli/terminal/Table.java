@@ -3,7 +3,7 @@ package io.kvorum.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Aligned columns, two spaces apart. Cells hold no spaces where the values are ids, so that awk can read them too. */
+/** A table with aligned columns, two spaces apart. Cells with ids contain no spaces, so that awk can parse them. */
 public final class Table {
     private final List<String[]> rows = new ArrayList<>();
     private final int[] widths;
@@ -23,7 +23,7 @@ public final class Table {
         return this;
     }
 
-    /** A cell stays on its line, and is measured as it is printed. */
+    /** Escapes a cell, so that it stays on one line and its width is measured as printed. */
     private static String shown(String cell) {
         return TerminalOutput.visible(cell).replace("\n", "\\n").replace("\t", "\\t");
     }
@@ -33,7 +33,7 @@ public final class Table {
         return String.join("\n", lines());
     }
 
-    /** The rows since the last call. Those of the next are aligned with them, unless a longer cell comes. */
+    /** Removes and returns the rows added so far. Later rows keep the same column widths, unless a cell is longer. */
     public List<String> takeLines() {
         List<String> lines = lines();
         rows.clear();

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Tells whether a person sits behind a stream of the process. */
+/** Detects whether a stream of this process is connected to a terminal. */
 public final class Terminal {
     public static final int IN = 0;
     static final int OUT = 1;
@@ -28,12 +28,12 @@ public final class Terminal {
         }
     }
 
-    /** Standard output as commands write to it: a terminal gets no control characters, and all else gets each byte. */
+    /** Wraps standard output to escape control characters if it is a terminal. Files and pipes get the exact bytes. */
     public static OutputStream guarded(OutputStream standardOutput) {
         return isBehind(OUT) ? new TerminalOutput(standardOutput) : standardOutput;
     }
 
-    /** The same for a file that was named, as {@code /dev/tty} or {@code /dev/stdout} may be. */
+    /** Escapes control characters if the named file is a terminal, as {@code /dev/tty} or {@code /dev/stdout} may be. */
     public static OutputStream guarded(OutputStream out, Path file) {
         try {
             return isTerminal(file.toRealPath()) ? new TerminalOutput(out) : out;
@@ -47,7 +47,7 @@ public final class Terminal {
         return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
     }
 
-    /** What Java knows, which looks at input and output together. */
+    /** Java's own check, which cannot test input and output separately. */
     @SuppressWarnings("SystemConsoleNull") // it still is null in Java 17
     private static boolean hasConsole() {
         java.io.Console console = System.console();
@@ -55,7 +55,7 @@ public final class Terminal {
             return false;
         }
         try {
-            // Newer versions have a console without a terminal too.
+            // Newer Java versions provide a console even without a terminal.
             return (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
         } catch (ReflectiveOperationException e) {
             return true;

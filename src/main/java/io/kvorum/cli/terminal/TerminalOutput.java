@@ -13,11 +13,11 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Bytes on their way to a terminal, which would obey control characters among them. These are shown as JSON writes them, so that
- * JSON means the same as before. Bytes that are not UTF-8 are shown as {@code \x9b}, for some terminals obey those too.
+ * Escapes control characters, so that a terminal does not interpret them. The escapes are those of JSON, so JSON output keeps its meaning.
+ * Invalid UTF-8 bytes are shown like {@code \x9b}, because some terminals interpret those too.
  */
 final class TerminalOutput extends FilterOutputStream {
-    /** But line ends and tabs. */
+    /** All control characters except newline and tab. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x80-\\x9f&&[^\\n\\t]]");
 
     private final CharsetDecoder decoder = UTF_8.newDecoder();
@@ -66,7 +66,7 @@ final class TerminalOutput extends FilterOutputStream {
                 text.append("\\x").append(HexFormat.of().toHexDigits(pending.get()));
             }
         } while (result.isError());
-        // Windows ends its lines so, in texts of users and in what Java prints there.
+        // CRLF is an ordinary line ending, both in users' text and in what Java prints on Windows.
         out.write(visible(text.toString().replace("\r\n", "\n")).getBytes(UTF_8));
     }
 }

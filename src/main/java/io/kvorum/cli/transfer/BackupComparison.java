@@ -16,13 +16,13 @@ final class BackupComparison implements Sink {
     private final Consumer<String> otherData;
     private final RestoredEntries restored = new RestoredEntries();
 
-    /** The first entry of the backup that no key of the cluster has passed; null at the start and the end. */
+    /** The backup's first entry that is not before the cluster's current key; null at the start and the end. */
     private Item.Entry current;
 
     private long entries;
     private long unreportedBytes;
 
-    /** @param otherData hears of each key that has a value which the backup lacks */
+    /** @param otherData receives each key that has a value which the backup lacks */
     BackupComparison(Items backup, Clock clock, Pace pace, Consumer<String> otherData) {
         this.backup = backup;
         this.clock = clock;

@@ -9,11 +9,11 @@ import java.util.HexFormat;
 
 /** The digest of all that precedes the last line of a backup. It has no key, so it reveals damage but not forgery. */
 public interface BackupDigest {
-    /** The algorithm, which is all that the forms of a backup differ in. */
+    /** The digest algorithm, which is the only difference between the backup formats. */
     enum Kind {
-        /** Every release reads this form. */
+        /** Every release reads this format. */
         SHA_256(1),
-        /** On a processor without instructions for it, SHA-256 would take most of the time of a backup in which little has changed. */
+        /** A faster digest. Without hardware support, SHA-256 would take most of the time of a backup in which little has changed. */
         XXH3(2);
 
         private final int form;
@@ -33,7 +33,7 @@ public interface BackupDigest {
 
     void update(byte[] bytes, int length);
 
-    /** The member of the last line. Call it once. */
+    /** The digest as a JSON field for the last line. Call this only once. */
     String member();
 
     private static BackupDigest sha256() {

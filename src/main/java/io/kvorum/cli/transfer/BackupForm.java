@@ -9,20 +9,20 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The form of a backup: a {@linkplain BackupHeader line that says so}, a line for each key as an export has it, and a last line with
- * their number and a {@linkplain BackupDigest digest} of all before. Each line ends with its own checksum, so that one from a pipe can be
- * judged before it is written.
+ * The backup format. A {@linkplain BackupHeader header line} is followed by one line per key, as in an export. The last line has the key
+ * count and a {@linkplain BackupDigest digest} of everything before it. Each line ends with its own checksum, so that a line from a pipe
+ * can be verified before it is restored.
  *
- * <p>The line of a key may have its {@linkplain io.kvorum.request.KnownVersions version}. The member is called {@code clock}, because
- * older commands ignore that one and refuse those that they do not know.
+ * <p>A key's line may include its {@linkplain io.kvorum.request.KnownVersions version}. The field is called {@code clock}, because older
+ * commands ignore that field but reject unknown ones.
  *
- * <p>The last line of a partial backup says {@code "incomplete":true}. Versions that know no such backups refuse it as damaged.
+ * <p>The last line of a partial backup has {@code "incomplete":true}. Releases without partial backups reject it as damaged.
  */
 final class BackupForm {
-    /** The first member of the first line; its value is the number of the form. */
+    /** The header's first field, whose value is the format version. */
     static final String MARK = "kvorumBackup";
 
-    /** How the last line begins, and no line of a key. */
+    /** The start of the last line. No key's line starts this way. */
     static final String END = "{\"keys\":";
 
     /** What precedes the digits of a key's version. */
@@ -46,13 +46,13 @@ final class BackupForm {
         return ByteScan.hasAt(line, 0, END_BYTES);
     }
 
-    /** The line of a JSON object, whose last brace gives way to the checksum. */
+    /** Turns a JSON object into a line by appending the checksum as its last field. */
     static byte[] line(String object) {
         byte[] bytes = object.getBytes(StandardCharsets.UTF_8);
         return Checksum.seal(bytes, bytes.length - 1);
     }
 
-    /** The line of a key that a {@linkplain BackupPageJson page} has between these indexes. */
+    /** Converts the entry between these indexes of a {@linkplain BackupPageJson page} into a backup line. */
     static byte[] line(byte[] page, int from, int to) {
         int digits = to - 1 - VERSION_LENGTH;
         int entry = digits - BackupPageJson.VERSION.length() - from;

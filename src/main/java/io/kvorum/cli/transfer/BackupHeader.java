@@ -4,11 +4,11 @@ import io.kvorum.cli.transfer.BackupReader.DamagedException;
 import java.util.Objects;
 
 /**
- * The first line of a backup. Older commands ignore the members that they do not know.
+ * The first line of a backup. Older commands ignore unknown fields in it.
  *
- * @param digest is written as the number of the form
- * @param created when the backup began, for people
- * @param prefix what all its keys begin with; empty for a backup of the whole cluster
+ * @param digest stored as the format version
+ * @param created when the backup began, for display
+ * @param prefix the prefix of all its keys; empty for a backup of the whole cluster
  */
 public record BackupHeader(BackupDigest.Kind digest, String created, String prefix, Origin origin) {
     private static final String BEGINS = "{\"" + BackupForm.MARK + "\":";
@@ -18,7 +18,7 @@ public record BackupHeader(BackupDigest.Kind digest, String created, String pref
         this(BackupDigest.Kind.SHA_256, created, prefix, origin);
     }
 
-    /** @throws DamagedException if the line begins no backup, or one that this version cannot read */
+    /** @throws DamagedException if the line is not a backup header, or has a format that this version cannot read */
     static BackupHeader read(String line) throws DamagedException {
         if (!line.startsWith(BEGINS)) {
             throw new DamagedException("the file is not a backup. Use \"kvorum import\" for other formats");
@@ -35,7 +35,7 @@ public record BackupHeader(BackupDigest.Kind digest, String created, String pref
         throw new DamagedException("the backup was written by a newer version of kvorum. Upgrade to read it");
     }
 
-    /** Whether both are known to be of the same keys: of one cluster, and of one prefix. */
+    /** Whether both backups are known to cover the same cluster and prefix. */
     public boolean hasSameKeysAs(BackupHeader other) {
         return origin.isKnown() && origin.equals(other.origin) && prefix.equals(other.prefix);
     }

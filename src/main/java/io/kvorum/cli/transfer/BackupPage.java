@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@linkplain BackupPageJson response} as lines of a backup, with those of the predecessor in their places.
+ * A {@linkplain BackupPageJson response} converted to backup lines, with unchanged lines filled in from the predecessor.
  *
  * @param next the key after which the next page begins; null after the last page
  */
@@ -20,10 +20,10 @@ record BackupPage(List<byte[]> lines, String next, boolean incomplete) {
     private static final byte[] END = FastJson.ascii(BackupPageJson.END);
     private static final byte[] VERSION = FastJson.ascii(BackupPageJson.VERSION);
 
-    /** From the version's name to the end of its line. */
+    /** The length from the start of the version field to the end of its line. */
     private static final int VERSION_SUFFIX = VERSION.length + BackupPageJson.VERSION_DIGITS + 2;
 
-    /** @param known the lines whose versions the request had */
+    /** @param known the lines whose versions were sent in the request */
     static BackupPage read(byte[] response, List<byte[]> known) throws IOException {
         List<byte[]> lines = new ArrayList<>();
         int at = 0;

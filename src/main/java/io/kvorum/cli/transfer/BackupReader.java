@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
-/** Reads a {@linkplain BackupForm backup}, and finds out on the way whether it is whole and unchanged. */
+/** Reads a {@linkplain BackupForm backup}, and verifies along the way that it is complete and unmodified. */
 public final class BackupReader implements Items {
     private static final int TAIL_BYTES = 512;
     private static final int STEP_BYTES = 256 << 10;
@@ -31,7 +31,7 @@ public final class BackupReader implements Items {
     private boolean ended;
     private boolean incomplete;
 
-    /** @throws DamagedException when it is no backup, or one that this version cannot read */
+    /** @throws DamagedException if the input is not a backup, or has a format that this version cannot read */
     public BackupReader(InputStream in) throws IOException {
         this(in, "");
     }
@@ -50,7 +50,7 @@ public final class BackupReader implements Items {
         count(first);
     }
 
-    /** Makes reading count as progress, also of lines that nobody uses. It takes nothing of the rate limit. */
+    /** Reports reading as progress, even for skipped lines. Reading does not count against the rate limit. */
     public BackupReader reportingTo(Pace task) {
         pace = task;
         return this;
@@ -89,24 +89,28 @@ public final class BackupReader implements Items {
     }
 
     /**
-     * Reads all of it.
+     * Reads and verifies the rest of the backup.
      *
-     * @return how many keys it holds
-     * @throws DamagedException when something was changed or is missing
+     * @return the number of keys in it
+     * @throws DamagedException if anything was changed or is missing
      */
     public long verify() throws IOException {
         while (nextLine() != null) {
-            // Each line is checked where it is read.
+            // Reading a line verifies it.
         }
         return keys;
     }
 
-    /** Whether it is a partial backup; known once all of it was read. */
+    /** Whether the backup is partial. This is known only after its last line has been read. */
     public boolean isIncomplete() {
         return incomplete;
     }
 
-    /** @throws DamagedException instead of what was changed, or when something is missing before the end */
+    /**
+     * Reads the next wanted key.
+     *
+     * @throws DamagedException if a line was changed or is missing
+     */
     @Override
     public Item next() throws IOException {
         for (byte[] line = nextLine(); line != null; line = nextLine()) {
@@ -147,7 +151,7 @@ public final class BackupReader implements Items {
         return null;
     }
 
-    /** On its way through Windows a backup may have got other line ends. */
+    /** Reads a line, and accepts CRLF because the backup may have passed through Windows. */
     private byte[] read() throws IOException {
         byte[] line;
         try {
@@ -183,7 +187,7 @@ public final class BackupReader implements Items {
         lines.close();
     }
 
-    /** What is wrong with a backup, as the end of a sentence. */
+    /** A backup is damaged or unsupported. The message is a clause that ends a sentence. */
     public static final class DamagedException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * Takes the keys of a backup out of a cluster, page by page: the next one is on its way while one is written. The nodes keep no state for
- * it, so it goes on at any node, also after all of them have restarted.
+ * Fetches a backup's keys page by page, and prefetches the next page while writing the current one. The nodes keep no state for a backup,
+ * so it can continue on any node, even after all have restarted.
  */
 public final class BackupRun {
     private static final int FIRST_PAGE_KEYS = 1_000;
 
-    /** What a listed key costs of the rate limit. The replicas read and send it even if it has not changed, and is not in the response. */
+    /** The bytes charged to the rate limit for each listed key. Replicas read and send even the unchanged keys that the response omits. */
     private static final int LISTED_KEY_BYTES = 64;
 
     private final Cluster cluster;
@@ -22,7 +22,7 @@ public final class BackupRun {
     private final Origin origin;
     private final boolean hasVersions;
 
-    /** Asks the cluster who it is and what it can do. Nothing has been written yet, so that waits only briefly for a cluster in trouble. */
+    /** Asks for the cluster's identity and capabilities. Nothing has been written yet, so an outage is waited out only briefly. */
     public BackupRun(Cluster cluster, BackupPages pages, String prefix, Report report) {
         this.cluster = cluster;
         this.pages = pages;
@@ -35,7 +35,10 @@ public final class BackupRun {
         patience.moved();
     }
 
-    /** Older nodes lack the route, a cluster refuses it during an upgrade, and a proxy may hide it. None of that must cost a backup. */
+    /**
+     * Whether the cluster serves backup pages. Older nodes lack the route, a cluster refuses it during an upgrade, and a proxy may hide it.
+     * None of that may prevent a backup.
+     */
     private boolean probe() {
         if (servesBackupPages()) {
             return true;
@@ -66,7 +69,7 @@ public final class BackupRun {
         return origin;
     }
 
-    /** Whether the cluster tells the versions of keys, without which no predecessor can be used. */
+    /** Whether the cluster reports key versions, which are needed to use a predecessor. */
     public boolean hasVersions() {
         return hasVersions;
     }
@@ -106,12 +109,12 @@ public final class BackupRun {
         }
     }
 
-    /** The replicas list as many keys as are asked for, even if the page has room for few of their values. */
+    /** Adapts the page size to the last page. Replicas list as many keys as requested, even if only a few values fit in the page. */
     private static int nextLimit(int limit, int received) {
         return Math.min(Predecessor.WINDOW_KEYS, received == limit ? 2 * limit : received + received / 16 + 16);
     }
 
-    /** If the nodes came back empty from a restart, the run would pass for a whole backup of the former cluster. */
+    /** Detects nodes that restarted empty. The file would otherwise look like a complete backup of the former cluster. */
     private void requireSameCluster() throws IOException {
         Origin now = ask(patience, pages::origin);
         if (origin.isKnown() && now.isKnown() && !origin.equals(now)) {
@@ -120,7 +123,7 @@ public final class BackupRun {
         }
     }
 
-    /** A page that is on its way. */
+    /** A page request in flight. */
     private final class Asked {
         private final Predecessor.Window window;
         private final Supplier<byte[]> coming;
@@ -138,7 +141,10 @@ public final class BackupRun {
             return response;
         }
 
-        /** A page fails as a whole, and with a lagging replica each of its keys needs a quorum read within the one deadline. */
+        /**
+         * Retries with half the page size. A page fails as a whole, and with a lagging replica each key needs a quorum read within one
+         * deadline.
+         */
         private Supplier<byte[]> askForHalf() {
             request = new BackupPages.Request(
                     prefix, request.after(), Math.max(1, request.limit() / 2), request.known(), request.upTo());

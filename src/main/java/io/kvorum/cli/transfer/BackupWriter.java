@@ -28,7 +28,7 @@ public final class BackupWriter implements Sink {
         return keys;
     }
 
-    /** The length of its lines. */
+    /** The total length of the lines so far. */
     long bytes() {
         return bytes;
     }
@@ -38,7 +38,7 @@ public final class BackupWriter implements Sink {
         entry(BackupForm.line(json));
     }
 
-    /** Takes the line of a key, with its checksum. */
+    /** Adds a key's line, which must include its checksum. */
     void entry(byte[] line) throws IOException {
         add(line);
         keys++;
@@ -52,12 +52,11 @@ public final class BackupWriter implements Sink {
         incomplete = true;
     }
 
-    /** Whether it is a partial backup. */
     public boolean isIncomplete() {
         return incomplete;
     }
 
-    /** Without its last line it is no backup. */
+    /** Writes the last line, without which the backup is invalid. */
     @Override
     public void end() throws IOException {
         flush();
@@ -65,7 +64,7 @@ public final class BackupWriter implements Sink {
         flush();
     }
 
-    /** Writes the lines that it has collected. */
+    /** Writes the buffered lines. */
     public void flush() throws IOException {
         if (block.length() > 0) {
             digest.update(block.bytes(), block.length());

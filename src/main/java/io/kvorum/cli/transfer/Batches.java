@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Sends reads and writes until each has a lasting outcome. */
+/** Sends reads and writes, and retries them until each has a final outcome. */
 final class Batches {
     private final Cluster cluster;
     private final Patience patience;
@@ -37,7 +37,7 @@ final class Batches {
         return requests.isEmpty() ? List.of() : outcomes(requests, cluster.batch(requests));
     }
 
-    /** Waits for the outcomes, and repeats what failed for the moment. */
+    /** Waits for the outcomes, and retries transient failures. */
     List<ItemOutcome> outcomes(List<String> requests, Supplier<List<String>> first) {
         ItemOutcome[] all = new ItemOutcome[requests.size()];
         List<Integer> left = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A cluster as an export or import sees it. Questions begin at once and are waited for later, by the supplier that each returns;
- * it throws a {@link KvClientException} when no node answered as it should.
+ * The cluster calls that an export or import needs. Each call starts immediately, and returns a supplier that waits for its result. The
+ * supplier throws a {@link KvClientException} if no node responds successfully.
  */
 public interface Cluster {
     /**
@@ -27,7 +27,7 @@ public interface Cluster {
      */
     Supplier<List<String>> batch(List<String> puts);
 
-    /** Waits before something is asked again. */
+    /** Sleeps before a retry. */
     void rest(long millis);
 
     /** Whether waiting may help. If not, the request was refused, perhaps by a proxy that hides its route. */

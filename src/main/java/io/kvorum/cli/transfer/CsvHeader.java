@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** The row that names the columns of a table, and which of them hold what. */
+/** The header row of a CSV file, which determines what each column holds. */
 final class CsvHeader {
     private final List<String> headings;
     private final CsvOptions options;
@@ -29,9 +29,9 @@ final class CsvHeader {
     }
 
     /**
-     * The place of each column that is read.
+     * The index of each column to read.
      *
-     * @throws IOException when the header can be read in two ways, or lacks a column that a flag names
+     * @throws IOException if the header is ambiguous, or lacks a column that a flag names
      */
     Map<Column, Integer> columns() throws IOException {
         Map<Column, Integer> columns = new EnumMap<>(Column.class);
@@ -63,9 +63,9 @@ final class CsvHeader {
     }
 
     /**
-     * The columns that are neither read nor left out by a flag, as a message names them.
+     * Names the columns that are neither read nor ignored by a flag, for a warning.
      *
-     * @param filled the places where some row has a value. A separator at the end of each line makes no column
+     * @param filled the indexes at which some row has a value, so that a trailing separator does not count as a column
      */
     List<String> unread(Map<Column, Integer> read, BitSet filled) {
         return IntStream.range(0, headings.size())
@@ -76,7 +76,7 @@ final class CsvHeader {
                 .toList();
     }
 
-    /** Letter case counts only where a flag has to choose between headings that differ in nothing else. */
+    /** Finds a column by heading. Case matters only if a flag must choose between headings that differ in nothing else. */
     private List<Integer> places(Column column) {
         String wanted = options.heading(column);
         if (options.columns().containsKey(column)) {
@@ -93,7 +93,7 @@ final class CsvHeader {
                 .toList();
     }
 
-    /** A table whose headings are all spelt as the members of a write was made for Kvorum. */
+    /** Whether all headings are field names of a write, which shows that the file was made for Kvorum. */
     private boolean hasOnlyOwnHeadings() {
         return headings.stream()
                 .allMatch(heading -> heading.isEmpty()

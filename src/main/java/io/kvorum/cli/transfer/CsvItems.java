@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A table as a spreadsheet saves it or a person types it. The first row that names the columns is its header, whatever stands above,
- * and tells by what the cells are separated.
+ * Reads a CSV file, whether saved by a spreadsheet or typed by hand. The first row that names the columns is the header, and determines the
+ * separator. Rows above it are skipped.
  *
- * <p>Cells are read as Latin-1, which takes every byte for a character, and decoded one by one: so a cell that is not UTF-8 costs
- * its own row only.
+ * <p>Cells are read as Latin-1, which maps each byte to a character, and then decoded individually. Invalid UTF-8 therefore fails only its
+ * own row.
  */
 final class CsvItems implements Items {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
@@ -38,7 +38,7 @@ final class CsvItems implements Items {
     private final CsvReader<CsvRecord> reader;
     private final CloseableIterator<CsvRecord> rows;
     private final Layout layout;
-    /** Which cells of the row that was read last stood in quotes. */
+    /** Which cells of the current row were quoted. */
     private final BitSet quoted = new BitSet();
     /** Which columns have had a value in any row. */
     private final BitSet filled = new BitSet();
@@ -47,10 +47,10 @@ final class CsvItems implements Items {
     private boolean broken;
 
     /**
-     * What the header and the flags say of all rows.
+     * How to read the rows, according to the header and the flags.
      *
-     * @param line of the header
-     * @param spaces null when neither says it: then a cell whose spaces are in doubt is refused
+     * @param line the header's line number
+     * @param spaces null if neither decides, in which case a cell with ambiguous spaces is rejected
      */
     private record Layout(
             char separator, long line, int cells, CsvHeader header, Map<Column, Integer> columns, Spaces spaces) {}
@@ -82,11 +82,11 @@ final class CsvItems implements Items {
     }
 
     /**
-     * Reads the table if it is one.
+     * Opens the input if it is a CSV file.
      *
-     * @param head how it begins, in Latin-1
-     * @return null when no row at the beginning names both columns
-     * @throws IOException when the header can be read in two ways
+     * @param head the start of the input, as Latin-1
+     * @return null if none of the first rows names both the key and value columns
+     * @throws IOException if the header is ambiguous
      */
     static CsvItems openOrNull(InputStream in, String head, CsvOptions options) throws IOException {
         for (char separator : SEPARATORS) {
@@ -123,7 +123,7 @@ final class CsvItems implements Items {
         }
     }
 
-    /** Who types a space after each separator of the header does so in the rows too. */
+    /** Whether a space follows each separator in the header, which suggests that the rows were typed that way too. */
     private static boolean isSpaced(List<String> header) {
         return header.stream().skip(1).allMatch(cell -> cell.isEmpty() || cell.startsWith(" "));
     }
@@ -210,7 +210,7 @@ final class CsvItems implements Items {
         };
     }
 
-    /** All that the write says beside the key, each as JSON. */
+    /** The write's fields other than the key, each as JSON. */
     private Map<String, String> members(CsvRecord row) throws NotReadable {
         Map<String, String> members = new LinkedHashMap<>();
         String value = cell(row, Column.VALUE);
@@ -248,7 +248,7 @@ final class CsvItems implements Items {
         reader.close();
     }
 
-    /** What a file needs that is taken for a table, for the one who has another. */
+    /** Describes the expected CSV file, for an error message. */
     static String expected(CsvOptions options) {
         return "a CSV file with the columns \"" + options.heading(Column.KEY) + "\" and \""
                 + options.heading(Column.VALUE) + "\"";

@@ -5,11 +5,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What the user has said of a table.
+ * The user's options for a CSV file.
  *
- * @param columns the headings of those columns that flags have named
- * @param ignored headings of columns that are not to be read
- * @param spaces null when no flag has said it
+ * @param columns the headings that flags have assigned to columns
+ * @param ignored the headings of columns to skip
+ * @param spaces null if the flag was not given
  */
 public record CsvOptions(Map<Column, String> columns, List<String> ignored, Spaces spaces) {
     static final CsvOptions NONE = new CsvOptions(Map.of(), List.of(), null);
@@ -19,7 +19,7 @@ public record CsvOptions(Map<Column, String> columns, List<String> ignored, Spac
         ignored = List.copyOf(ignored);
     }
 
-    /** What a column can hold: each is a member of a write, and has that member's name unless a flag gives it another. */
+    /** The field of a write that a column holds. Its heading is the field's name, unless a flag sets another. */
     public enum Column {
         KEY("key", "--key-column"),
         VALUE("value", "--value-column"),
@@ -36,13 +36,13 @@ public record CsvOptions(Map<Column, String> columns, List<String> ignored, Spac
             this.flag = flag;
         }
 
-        /** Whether it says something about the value. Tables of other programs have such headings with meanings of their own. */
+        /** Whether the column describes the value. Other programs' tables may use the same heading with a different meaning. */
         boolean isMetadata() {
             return this == CONTENT_TYPE || this == EXPIRES || this == TTL;
         }
     }
 
-    /** What becomes of spaces around a cell that is not in quotes. */
+    /** How to treat spaces around an unquoted cell. */
     public enum Spaces {
         TRIM,
         KEEP;

@@ -18,20 +18,20 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 /**
- * A key with its value as the API shows it, in a list or alone: that is what a line of an export holds. A misspelt member must
- * not be lost silently, so that only known ones are taken.
+ * The API's JSON format for a key and its value, which is also one line of an export. Unknown fields are rejected, so that a misspelt one
+ * is not silently lost.
  */
 final class EntryForm {
-    /** What a write says too. */
+    /** The fields that are passed on to the write. */
     private static final Set<String> WRITTEN = Set.of("key", "value", "valueBase64", "contentType", "expires", "ttl");
-    /** What the cluster tells of a key and gives anew to each write. */
+    /** The fields that are dropped, because the cluster generates them anew for each write. */
     private static final Set<String> TOLD =
             Set.of("timestamp", "bytes", "clock", "context", "replicas", "dot", "checksum");
 
     private static final String SIBLINGS = "siblings";
     private static final String TOMBSTONE = "tombstone";
 
-    /** Beside a document with line ends between its parts, which a line cannot hold: its exact text. */
+    /** The field with the exact text of a JSON value that spans several lines, which an export must flatten. */
     private static final String SPELLING = "spelling";
 
     private EntryForm() {}
@@ -40,7 +40,7 @@ final class EntryForm {
         return WRITTEN.contains(name) || TOLD.contains(name) || name.equals(SIBLINGS) || name.equals(SPELLING);
     }
 
-    /** An entry of a list, or one of its siblings, without line ends. */
+    /** Flattens a list entry, or one of its siblings, to a single line. */
     static String onOneLine(String entry) throws NotReadable {
         if (flat(entry).equals(entry)) {
             return entry;
@@ -107,7 +107,7 @@ final class EntryForm {
         }
     }
 
-    /** The members of each write. A list and a batch response differ in their order, and in how they spell line ends. */
+    /** Normalizes writes for comparison. Listings and batch responses differ in field order, and in how they encode line breaks. */
     static Set<Map<String, String>> comparable(List<String> puts) {
         Set<Map<String, String>> values = new HashSet<>();
         for (String put : puts) {
@@ -144,7 +144,7 @@ final class EntryForm {
                 values.add(value);
             }
         }
-        // A cluster that keeps one value keeps the last that is written.
+        // Oldest first, because a last-write-wins cluster keeps the value that is written last.
         values.sort(Comparator.comparing(value -> value.getOrDefault("timestamp", "")));
         List<String> puts = new ArrayList<>();
         for (Map<String, String> value : values) {
@@ -156,7 +156,7 @@ final class EntryForm {
         return puts;
     }
 
-    /** @param members all but the key, each as JSON */
+    /** @param members the fields other than the key, each as JSON */
     static String put(String key, Map<String, String> members) throws NotReadable {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
             String hint = members.containsKey("bytes")
@@ -165,7 +165,7 @@ final class EntryForm {
             throw new NotReadable("missing field \"value\" or \"valueBase64\"" + hint);
         }
         String spelling = RawJson.text(members.get(SPELLING));
-        // Somebody may have edited the value since.
+        // The value may have been edited since the export.
         boolean isSpelt = spelling != null && flat(spelling).equals(members.get("value"));
         StringBuilder put = new StringBuilder("{\"key\":").append(key);
         for (Map.Entry<String, String> member : members.entrySet()) {
@@ -187,9 +187,9 @@ final class EntryForm {
     }
 
     /**
-     * The write of a value that another store has exported in base64: as text where it is UTF-8, else as bytes.
+     * Builds the write for a value that another store exported in base64. Valid UTF-8 is stored as text, and anything else as bytes.
      *
-     * @param value as JSON; absent or JSON's null for an empty one
+     * @param value a JSON string; null or JSON's null for an empty value
      */
     static String putOfBase64(String key, String value) throws NotReadable {
         String text = value == null || value.equals("null") ? "" : Utf8.decodeOrNull(decoded("value", value));
@@ -197,7 +197,7 @@ final class EntryForm {
         return "{\"key\":" + RawJson.string(key) + stored + "}";
     }
 
-    /** The bytes that a member stands for, which is a JSON string in base64. */
+    /** Decodes a field whose value is a base64 JSON string. */
     static byte[] decoded(String member, String json) throws NotReadable {
         String base64 = RawJson.text(json);
         if (base64 == null) {
@@ -210,7 +210,7 @@ final class EntryForm {
         }
     }
 
-    /** Whether the value of this write has ended by then. Of an end that cannot be read the node says what is wrong. */
+    /** Whether the write's value has expired. An unparsable expiry time is left for the node to reject. */
     static boolean hasExpired(String put, long nowMillis) {
         String expires = put.contains("\"expires\"") ? RawJson.textOfMember(put, "expires") : null;
         try {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * What {@code etcdctl get -w json} prints: keys and values in base64. An empty value is left out there, and so are all values after
- * {@code --keys-only}. So keys without a value are held back until another key shows that the file has values.
+ * Reads the output of {@code etcdctl get -w json}, which has keys and values in base64. It omits empty values, and with {@code --keys-only}
+ * all values. Keys without a value are therefore held back until another key shows that the file has values.
  */
 final class EtcdItems extends PageItems {
     static final String ARRAY = "kvs";
@@ -50,7 +50,7 @@ final class EtcdItems extends PageItems {
         try {
             Map<String, String> members = RawJson.members(json);
             hasValues |= members.containsKey("value");
-            // Until it is decoded, the key is named as the file has it.
+            // If decoding fails, the error shows the key as it appears in the file.
             key = EntryForm.key(members);
             String decoded = Utf8.decodeOrNull(EntryForm.decoded("key", members.get("key")));
             if (decoded == null) {

@@ -15,18 +15,18 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewrites the {@code expires} and {@code ttl} of a file's entries from the spellings of databases and Redis to those of the API. */
+/** Converts each entry's {@code expires} and {@code ttl} from the notations of databases and Redis to that of the API. */
 public final class ExpiryItems implements Items {
     private static final String EXPIRES = "expires";
     private static final String TTL = "ttl";
 
-    /** Redis says -1, SQL clients have several words for NULL, and MySQL has its zero date. */
+    /** Ways to say "no expiry": Redis's -1, the SQL clients' words for NULL, and MySQL's zero date. */
     private static final Pattern NEVER =
             Pattern.compile("(?i)|-1(\\.0+)?|null|\\\\N|\\(nil\\)|none|never|infinity|0000-00-00( 00:00:00(\\.0+)?)?");
-    /** Redis says -2 of a key that expired while it was being exported. */
+    /** Redis reports -2 for a key that expired during the export. */
     private static final Pattern ENDED = Pattern.compile("(?i)-2(\\.0+)?|-infinity");
 
-    /** Seconds have ten digits from 2001 to 2286, so the length tells them from milli-, micro- and nanoseconds. */
+    /** Unix seconds have ten digits from 2001 to 2286, so the length distinguishes them from milli-, micro- and nanoseconds. */
     private static final Pattern UNIX_TIME = Pattern.compile("(\\d{10}|253402300799)((?:\\d{3}){0,3})(?:\\.(\\d+))?");
 
     private static final Pattern TIMESTAMP = Pattern.compile("(?i)(?<date>\\d{4}-\\d\\d-\\d\\d)"
@@ -58,8 +58,8 @@ public final class ExpiryItems implements Items {
     /**
      * Wraps the entries of a file.
      *
-     * @param zone of times that name none; null refuses them
-     * @param unit null when the user has not said it: then it is seconds
+     * @param zone the zone for times that have none; null to reject such times
+     * @param unit null if the user gave none, which means seconds
      */
     public ExpiryItems(Items items, ZoneId zone, TtlUnit unit) {
         this.items = items;
@@ -124,7 +124,7 @@ public final class ExpiryItems implements Items {
             String time = Objects.requireNonNullElse(timestamp.group("time"), "00:00");
             // Unlike LocalDateTime, Instant reads 24:00:00 and leap seconds, which the API takes too.
             Instant asUtc = Instant.parse(timestamp.group("date") + "T" + time + (time.length() == 5 ? ":00Z" : "Z"));
-            // Where clocks go back and a time occurs twice, the later one ends no value too early.
+            // If clocks go back and a time occurs twice, take the later one, so that no value expires early.
             moment = asUtc.atZone(ZoneOffset.UTC)
                     .withZoneSameLocal(zoneOf(timestamp))
                     .withLaterOffsetAtOverlap()
@@ -135,7 +135,7 @@ public final class ExpiryItems implements Items {
         if (moment.isBefore(Instant.EPOCH)) {
             throw notAMoment(text);
         }
-        // Databases say "never" by the last second of 9999, which west of Greenwich is in the year 10000.
+        // Databases use the last second of 9999 for "never". West of Greenwich, that is in the year 10000 in UTC.
         return moment.isAfter(LAST) ? LAST : moment;
     }
 
@@ -157,7 +157,7 @@ public final class ExpiryItems implements Items {
                 + " durations, use --ttl-column");
     }
 
-    /** What is none of the spellings known here goes to the node, which reads it or says what is wrong. */
+    /** Converts a TTL. An unknown notation is passed on for the node to parse or reject. */
     private String duration(String text) {
         if (NUMBER.matcher(text).matches()) {
             sawUnixTimeAsTtl |= unit == null && UNIX_TIME.matcher(text).matches();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Takes keys out of a cluster, page by page: the next one is on its way while one is written. */
+/** Exports keys page by page, and prefetches the next page while writing the current one. */
 public final class ExportRun {
     private final Cluster cluster;
     private final Report report;
@@ -24,10 +24,10 @@ public final class ExportRun {
     }
 
     /**
-     * Writes all keys that begin with this prefix.
+     * Writes all keys with this prefix.
      *
-     * @param after where to go on, null to begin
-     * @return how many they were
+     * @param after the key to resume after, or null to start from the beginning
+     * @return the number of keys written
      */
     public long run(String prefix, String after, Sink sink) throws IOException {
         long keys = 0;
@@ -52,7 +52,7 @@ public final class ExportRun {
         return keys;
     }
 
-    /** Asks the cluster something else, with the same retries as for a page. */
+    /** Makes any other call with the same retries as a page. */
     public <T> T ask(Supplier<T> call) {
         return patience.ask(() -> call, call);
     }

@@ -2,7 +2,7 @@ package io.kvorum.cli.transfer;
 
 import java.util.Locale;
 
-/** What a file for {@code import} can hold, as {@code --format} names it. */
+/** The input formats of {@code import}, as {@code --format} names them. */
 public enum FileFormat {
     /** Objects with the members {@code key} and {@code value}, one after the other or in an array. */
     RECORDS,

@@ -4,10 +4,10 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Finds out by its beginning what a file holds: names of files say little, and a pipe has none. */
+/** Detects a file's format from its first bytes, because file names are unreliable and a pipe has none. */
 public final class Formats {
     private static final int HEAD_BYTES = 64 << 10;
-    /** So far it looks for the end of a first JSON object. */
+    /** How far to search for the end of the first JSON object. */
     private static final int LONGEST_HEAD_BYTES = 16 << 20;
 
     private static final int GROWTH = 16;
@@ -15,9 +15,9 @@ public final class Formats {
     private Formats() {}
 
     /**
-     * Opens what somebody wants to import.
+     * Opens the input of an import.
      *
-     * @throws IOException saying what was expected when it is in none of the formats, or which flag decides between two
+     * @throws IOException if the format is unknown or ambiguous; the message says what was expected or which flag to use
      */
     public static Items open(InputStream in, ImportOptions options) throws IOException {
         BufferedInputStream source = TextSource.utf8(in, options.encoding());
@@ -84,7 +84,7 @@ public final class Formats {
         }
     }
 
-    /** Refuses before anything is written what the reader would come upon only behind the keys. */
+    /** Rejects a bad listing before anything is written. The reader would find the problem only after the keys. */
     private static void checkPage(JsonHead head, String array, ImportOptions options) throws IOException {
         if (head.saysMore() && !options.partial()) {
             throw PageItems.incomplete();

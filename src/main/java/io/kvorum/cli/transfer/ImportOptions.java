@@ -3,11 +3,11 @@ package io.kvorum.cli.transfer;
 import java.nio.charset.Charset;
 
 /**
- * What the user has said of a file, where its content leaves a choice.
+ * The user's options for an import, for cases where the file's content is ambiguous.
  *
- * @param encoding null to find out
- * @param format null to find out
- * @param partial whether a file is taken which says that it holds only a part of the keys
+ * @param encoding null to detect it
+ * @param format null to detect it
+ * @param partial whether to accept a file that is marked as incomplete
  * @param emptyValues whether etcd output without any value means empty values
  */
 public record ImportOptions(

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Writes keys into a cluster in rounds: the next batch is read while one is under way, which the {@link Cluster} spreads over the
- * nodes. Rounds follow each other and none holds a key twice, so that the last value of a file stays, also when a write is repeated.
+ * Writes keys to a cluster in rounds of one batch, which the {@link Cluster} spreads over the nodes. The next batch is read meanwhile.
+ * Rounds never overlap and never contain a key twice, so the file's last value wins even if a write is retried.
  *
- * <p>A value that has ended is skipped. Written, it would act as a delete of what the key holds today.
+ * <p>Expired values are skipped, because writing one would delete the key's current value.
  */
 public final class ImportRun {
     private final Cluster cluster;
@@ -31,7 +31,7 @@ public final class ImportRun {
     private final Pace pace;
     private final WriteWindow window = new WriteWindow();
     private Item readAhead;
-    /** Why nothing more can be read; what came before is written first. */
+    /** The error that ended the input. It is thrown after the preceding entries have been written. */
     private IOException broken;
 
     private long keys;
@@ -43,9 +43,9 @@ public final class ImportRun {
     /** Null until a response has revealed it. */
     private ConflictPolicy policy;
 
-    /** What a run does about values that are in the cluster. */
+    /** How a run treats values that the cluster already has. */
     public enum Mode {
-        /** Plain writes. Where the cluster keeps siblings, a new value stands beside the old ones. */
+        /** Plain writes. If the cluster keeps siblings, the new value is added to the old ones. */
         PUT,
         /** Like {@link #PUT}, but removes the tombstones that a deleted key would keep as siblings. */
         INTO_EMPTY,
@@ -55,7 +55,7 @@ public final class ImportRun {
         MISSING_ONLY,
         /** Like {@link #MISSING_ONLY}, but also completes a key that has only some of its siblings. */
         MISSING_VALUES,
-        /** Like {@link #MISSING_ONLY}, but where the cluster keeps siblings, a new value stands beside the old ones. */
+        /** Like {@link #MISSING_ONLY}, but if the cluster keeps siblings, the new value is added to the old ones. */
         AS_SIBLINGS,
         /** Writes nothing, and counts as {@link #MISSING_ONLY} would. */
         DRY_RUN;
@@ -65,7 +65,7 @@ public final class ImportRun {
         }
     }
 
-    /** Hears of each key that is read before it would be written. */
+    /** Receives the result for each key that is looked up before being written. */
     public interface Lookups {
         Lookups IGNORED = (key, exists) -> {};
 
@@ -101,32 +101,32 @@ public final class ImportRun {
         }
     }
 
-    /** Keys that were written by now. */
+    /** The number of keys written so far. */
     public long keys() {
         return keys;
     }
 
-    /** Parts of the file that were not taken. */
+    /** The number of entries that were rejected. */
     public long refused() {
         return refused;
     }
 
-    /** Keys that were skipped because their values had ended. */
+    /** The number of keys skipped because their values had expired. */
     public long expired() {
         return expired;
     }
 
-    /** Keys that were left alone because they have a value. */
+    /** The number of keys left alone because they already have a value. */
     public long existing() {
         return existing;
     }
 
-    /** Those of the {@linkplain #existing existing} keys that have only some of their siblings. */
+    /** How many of the {@linkplain #existing existing} keys have only some of their siblings. */
     public long incomplete() {
         return incomplete;
     }
 
-    /** Keys that are in flight, or have been read for the next round. */
+    /** The number of keys that are in flight, or have been read for the next round. */
     long unfinished() {
         return unfinished;
     }
@@ -137,10 +137,10 @@ public final class ImportRun {
     }
 
     /**
-     * Writes all that these hold.
+     * Writes all items.
      *
-     * @throws IOException when they end too early; what came before is written then
-     * @throws StoppedException when the cluster takes no writes any more
+     * @throws IOException if reading fails, after the preceding items have been written
+     * @throws StoppedException if the cluster no longer accepts writes
      */
     public void run(Items items) throws IOException {
         List<Item.Entry> batch = read(items);
@@ -370,7 +370,7 @@ public final class ImportRun {
         judge(entries, batches.send(Batches.puts(entries)), Mode.PUT);
     }
 
-    /** A node advises merging the siblings, which nobody can do with those that are still in the file. */
+    /** Explains a failed write. Replaces the node's advice to merge siblings, which is impossible while they are still in the file. */
     private static String reason(Item.Entry entry, ItemOutcome failed) {
         if (!failed.is(FailureCode.TOO_MANY_SIBLINGS) || entry.puts().size() == 1) {
             return failed.reason();

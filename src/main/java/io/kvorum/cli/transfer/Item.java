@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What stands at one place of a file that somebody imports. */
+/** One entry of an imported file, valid or not. */
 public sealed interface Item {
-    /** Its line, counted from 1; the first of several. */
+    /** The line on which the item starts, counted from 1. */
     long line();
 
-    /** Null if it has none that can be read. */
+    /** The key, or null if none could be read. */
     String key();
 
     /**
      * A key with its value.
      *
-     * @param puts what writes it, each an object as {@code POST /kv} takes it: one, or one for each sibling
+     * @param puts one write for each sibling, as an object that {@code POST /kv} accepts
      */
     record Entry(long line, String key, List<String> puts) implements Item {
         /** However small a write is, it costs a node about as much as this many characters. */
@@ -35,7 +35,7 @@ public sealed interface Item {
             return puts.size() == 1 ? 1 : Set.copyOf(puts).size();
         }
 
-        /** The work of writing it, in characters. */
+        /** The cost of writing the entry, in characters. */
         long weight() {
             long weight = 0;
             for (String put : puts) {
@@ -46,10 +46,10 @@ public sealed interface Item {
     }
 
     /**
-     * Something that cannot be taken.
+     * An entry that cannot be imported.
      *
-     * @param key null when it has none that can be read
-     * @param reason goes on after "line 7: "
+     * @param key null if none could be read
+     * @param reason a clause that follows "line 7: "
      */
     record Refused(long line, String key, String reason) implements Item {
         /** No node takes a longer key, and a cell that swallowed the rest of its file must not fill the screen. */

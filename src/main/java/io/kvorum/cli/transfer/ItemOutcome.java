@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What became of one read or write of a batch.
+ * The outcome of one read or write in a batch.
  *
- * @param code of a failure, empty for none
- * @param siblings how many the key has, tombstones included; 1 unless the response lists several
+ * @param code the failure code, or empty on success
+ * @param siblings how many the key has, including tombstones; 1 unless the response lists several
  * @param json the response
  */
 record ItemOutcome(String code, String detail, int siblings, String json) {
-    /** In the write as it was sent, which is no place in the file. */
+    /** Matches a position in a node's error message. It is removed, because it refers to the request and not to the file. */
     private static final Pattern PLACE = Pattern.compile(" \\(line 1, column [0-9]+\\)");
 
     static ItemOutcome read(String json) {
@@ -51,7 +51,7 @@ record ItemOutcome(String code, String detail, int siblings, String json) {
         return code.equals(failure.code());
     }
 
-    /** Covers all siblings, as JSON. */
+    /** The context that covers all siblings, as a JSON string. */
     String context() {
         return RawJson.string(RawJson.textOfMember(json, "context"));
     }
@@ -85,7 +85,7 @@ record ItemOutcome(String code, String detail, int siblings, String json) {
         return detail + " (" + code + ")";
     }
 
-    /** Whether the same write may succeed later. To write a value twice does no harm. */
+    /** Whether a retry may succeed. Unknown outcomes count, because writing a value twice is harmless. */
     boolean passing() {
         return !succeeded()
                 && FailureCode.fromCode(code)

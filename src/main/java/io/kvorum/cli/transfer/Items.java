@@ -4,17 +4,17 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** The keys of a file, one after the other. */
+/** Iterates over the entries of a file. */
 public interface Items extends Closeable {
     /**
-     * Reads on.
+     * Reads the next item. A single invalid entry is returned as a refused item.
      *
      * @return null at the end
-     * @throws IOException when the file cannot be read; what it holds never throws
+     * @throws IOException if the file cannot be read, or is unusable as a whole
      */
     Item next() throws IOException;
 
-    /** What the file has said so far that Kvorum cannot store, a sentence for each kind. */
+    /** Warnings about data read so far that Kvorum cannot store, one sentence for each kind. */
     default List<String> warnings() {
         return List.of();
     }

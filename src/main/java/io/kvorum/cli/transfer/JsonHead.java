@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The first object of a JSON file, as far as it can be seen, and the format that follows from it. */
+/** Infers a JSON file's format from its first object, which may be truncated. */
 final class JsonHead {
     /** An object with more members is a dictionary, which may well have the words "key" and "value". */
     private static final int MAX_MEMBERS = 20;
@@ -20,10 +20,10 @@ final class JsonHead {
     private static final Set<String> LIST = Set.of("keys", "next", "incomplete");
     private static final Set<String> VALUES = Set.of("value", "valueBase64", "siblings");
 
-    /** At the beginning of a line. */
+    /** Matches an object that starts a line. */
     private static final Pattern SECOND_OBJECT = Pattern.compile("\n\\{");
 
-    /** How the value of each member begins. */
+    /** The first token of each member's value. */
     private final Map<String, JsonToken> members = new HashMap<>();
     /** For a member that is an object, or an array which begins with one: the names in that object. */
     private final Map<String, Set<String>> inner = new HashMap<>();
@@ -34,7 +34,7 @@ final class JsonHead {
     private boolean isFollowed;
     private boolean hasNoKeys;
 
-    /** @param start how the file begins, from its first bracket on */
+    /** @param start the start of the file, from its first bracket */
     JsonHead(String start) throws IOException {
         try (JsonParser parser = RawJson.FACTORY.createParser(start)) {
             try {
@@ -93,7 +93,7 @@ final class JsonHead {
         }
     }
 
-    /** Whether more of the file would change nothing. */
+    /** Whether reading more of the file cannot change the result. */
     boolean isConclusive() {
         return isFollowed;
     }
@@ -111,15 +111,15 @@ final class JsonHead {
         return members.keySet().equals(Set.of(member));
     }
 
-    /** Whether it is an answer which says that keys were left out. */
+    /** Whether the file is a listing that is marked as incomplete. */
     boolean saysMore() {
         return members.entrySet().stream().anyMatch(member -> PageItems.saysMore(member.getKey(), member.getValue()));
     }
 
     /**
-     * What the file holds.
+     * The detected format.
      *
-     * @throws IOException naming the flag that decides, when it can be read in two ways
+     * @throws IOException if it is ambiguous; the message names the flag to use
      */
     FileFormat format() throws IOException {
         if (has("key") && has("flags") && has("value") && ConsulItems.MEMBERS.containsAll(members.keySet())) {

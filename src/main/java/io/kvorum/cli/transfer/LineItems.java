@@ -4,9 +4,9 @@ import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** A key on each line, as an export has them: what is wrong with one says nothing of the next. */
+/** Reads one key per line, as in an export. An invalid line does not affect the next. */
 final class LineItems implements Items {
-    /** So far the key is looked for in a line that cannot be read. */
+    /** How much of an unreadable line is searched for its key. */
     private static final int SEARCHED_BYTES = 1 << 20;
 
     private final Lines lines;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Writes an export: a key on each line. */
+/** Writes an export, with one key per line. */
 public final class LineSink implements Sink {
     private final OutputStream out;
 

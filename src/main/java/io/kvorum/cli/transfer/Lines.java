@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /** The lines of a stream as bytes, each in bounded memory. */
 final class Lines implements Closeable {
-    /** Far above what a node takes for a value, in base64 too. */
+    /** Far above a node's value size limit, even in base64. */
     private static final int MAX_BYTES = 256 << 20;
 
     private final InputStream in;
@@ -29,7 +29,7 @@ final class Lines implements Closeable {
         this.max = max;
     }
 
-    /** The next line without its end; null after the last. One that is too long comes cut short. */
+    /** The next line without its newline, or null at the end. An overlong line is truncated. */
     byte[] next() throws IOException {
         whole = false;
         if (!fill()) {
@@ -48,7 +48,7 @@ final class Lines implements Closeable {
         return line.toByteArray();
     }
 
-    /** Takes what the buffer has of the line, and returns at most so many bytes of it. */
+    /** Consumes the buffered part of the line, and returns at most {@code room} bytes of it. */
     private byte[] nextPiece(int room) {
         int from = at;
         int to = ByteScan.indexOf(buffer, from, end, (byte) '\n');
@@ -65,12 +65,12 @@ final class Lines implements Closeable {
         return at < end;
     }
 
-    /** Of the line that was read last, counted from 1. */
+    /** The number of the last line read, counted from 1. */
     long number() {
         return number;
     }
 
-    /** Whether the line that was read last had its end. */
+    /** Whether the last line read ended with a newline. */
     boolean ended() {
         return whole;
     }

@@ -10,7 +10,7 @@ final class ObjectItems extends TreeItems {
     private final boolean takesSeveral;
     private boolean begun;
 
-    /** @param takesSeveral whether the user has named this format; else a second object shows that the file holds records */
+    /** @param takesSeveral whether the user chose this format. Otherwise a second object is an error, because it suggests records */
     ObjectItems(InputStream in, boolean takesSeveral) throws IOException {
         super(in);
         this.takesSeveral = takesSeveral;

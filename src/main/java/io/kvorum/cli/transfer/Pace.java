@@ -1,6 +1,6 @@
 package io.kvorum.cli.transfer;
 
-/** The rate limit of a run, which also learns of its progress. */
+/** Receives a run's progress and enforces its rate limit. */
 @FunctionalInterface
 public interface Pace {
     Pace UNLIMITED = bytes -> {};

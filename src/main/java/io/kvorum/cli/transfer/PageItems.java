@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The answer to a request for many keys, as {@code kvorum list --values -o json} prints it: an object with the keys in an array, and
- * perhaps a member which says that there are more.
+ * Reads a listing, such as the output of {@code kvorum list --values -o json}. This is an object with an array of keys, and perhaps a
+ * member that marks it as incomplete.
  */
 class PageItems extends TreeItems {
     private final String array;
@@ -15,7 +15,7 @@ class PageItems extends TreeItems {
 
     /**
      * @param array the member that holds the keys
-     * @param partial whether a page is taken that is not the last
+     * @param partial whether to accept an incomplete listing
      */
     PageItems(InputStream in, String array, boolean partial) throws IOException {
         super(in);
@@ -63,7 +63,7 @@ class PageItems extends TreeItems {
         }
     }
 
-    /** What one element of the array says. */
+    /** Parses one element of the array. */
     Item entry(long line, String json) {
         return EntryForm.read(line, json);
     }

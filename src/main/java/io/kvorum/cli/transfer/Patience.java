@@ -6,22 +6,22 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * How long a run bears a cluster that cannot help: a node that starts again takes a while. Whoever has never had an answer does not
- * wait, because the address may be wrong.
+ * The retry policy of a bulk run, which waits out outages such as a node's restart. A run that has never had a response does not retry,
+ * because the address may be wrong.
  */
 final class Patience {
     private static final long FIRST_REST_MILLIS = 100;
     private static final long LONGEST_REST_MILLIS = 5_000;
 
-    /** A node with much data needs minutes to recover, after its machine has taken some to boot. */
+    /** After its machine has rebooted, a node with a lot of data needs several more minutes to recover. */
     private static final Duration RESTARTS = Duration.ofMinutes(15);
 
-    /** Some two seconds: less is nothing to tell of. */
+    /** The first retries take about two seconds, which is too short to report. */
     private static final int SILENT_FAILURES = 4;
 
     private final Cluster cluster;
     private final Report report;
-    /** The limit on the rests without progress, beside what the questions take. */
+    /** The limit on the total backoff without progress, excluding the time that requests take. */
     private final long maxMillis;
 
     private boolean answered;
@@ -39,17 +39,17 @@ final class Patience {
         this.maxMillis = limit.toMillis();
     }
 
-    /** For a run that is too long to be given up lightly. */
+    /** A policy that outlasts node restarts, for runs that are expensive to repeat. */
     static Patience forRestarts(Cluster cluster, Report report) {
         return new Patience(cluster, report, RESTARTS);
     }
 
-    /** How often it has rested in all. */
+    /** The total number of backoffs so far. */
     long rests() {
         return rests;
     }
 
-    /** Asks until there is an answer. What is asked must do no harm when it is asked twice. */
+    /** Retries a call until it gets a response or the limit is reached. The call must be idempotent. */
     <T> T ask(Supplier<Supplier<T>> call, Supplier<T> first) {
         Supplier<T> answer = first;
         while (true) {
@@ -58,7 +58,7 @@ final class Patience {
                 answered = true;
                 return found;
             } catch (UnavailableException | UnknownOutcomeException e) {
-                // A refusal comes from a node.
+                // An error response also proves that the address is reachable.
                 answered |= e.status() > 0;
                 if (!answered || !rested(e.detail())) {
                     throw e;
@@ -68,7 +68,7 @@ final class Patience {
         }
     }
 
-    /** Something went on. */
+    /** Records progress, which resets the backoff. */
     void moved() {
         answered = true;
         failures = 0;
@@ -76,10 +76,10 @@ final class Patience {
     }
 
     /**
-     * Waits before the next try.
+     * Backs off before a retry.
      *
-     * @param reason why there has to be one
-     * @return false when there were too many
+     * @param reason why the last attempt failed
+     * @return false if the time limit has been reached
      */
     boolean rested(String reason) {
         if (restedMillis >= maxMillis) {

@@ -25,7 +25,7 @@ public final class Predecessor implements Closeable {
 
     private static final int WINDOW_BYTES = 4 << 20;
 
-    /** Those that have not ended. The first one is being read. */
+    /** The files that have lines left. The first one is being read. */
     private final Deque<Path> files;
 
     private final Path complete;
@@ -43,7 +43,7 @@ public final class Predecessor implements Closeable {
      * @param upTo the key of the last one; null if the backup has no more
      */
     record Window(List<byte[]> lines, String upTo) {
-        /** The versions of the lines, as a request has them. */
+        /** The versions of the lines, concatenated for a request. */
         String versions() {
             FastJson digits = new FastJson(lines.size() * BackupPageJson.VERSION_DIGITS);
             lines.forEach(line -> BackupForm.putVersion(line, digits));
@@ -61,10 +61,10 @@ public final class Predecessor implements Closeable {
     }
 
     /**
-     * Opens no file yet.
+     * Creates a predecessor without opening any file yet.
      *
-     * @param unfinished backups that end wherever they are torn. Each line before that has its checksum
-     * @param completeOrNull comes last, and is verified while it is read
+     * @param unfinished backups that are read up to the point where they are torn. Each line before that has its own checksum
+     * @param completeOrNull a complete backup, which is read last and verified meanwhile
      */
     public Predecessor(List<Path> unfinished, Path completeOrNull, Pace pace) {
         this.files = new ArrayDeque<>(unfinished);
@@ -79,7 +79,7 @@ public final class Predecessor implements Closeable {
         return new Predecessor(List.of(), null, Pace.UNLIMITED);
     }
 
-    /** The first lines after a key, or after none. The key must not be lower than in the call before. */
+    /** The next lines after a key, or from the start for null. The key must not be lower than in the previous call. */
     Window after(String keyOrNull) throws IOException {
         do {
             fill();

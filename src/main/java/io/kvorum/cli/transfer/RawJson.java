@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Takes JSON apart and leaves the parts as they were written: a number keeps its digits, an object its order. */
+/** Splits JSON into its parts without changing their text, so numbers keep their digits and objects their order. */
 final class RawJson {
     static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
-            // How long a value may be, the nodes say.
+            // The nodes enforce the limit on a value's size.
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
@@ -30,7 +30,7 @@ final class RawJson {
 
     private RawJson() {}
 
-    /** The members of an object by name, each as it stands there. */
+    /** The members of an object by name, each as raw JSON. */
     static Map<String, String> members(String json) throws NotReadable {
         try (JsonParser parser = FACTORY.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -55,7 +55,7 @@ final class RawJson {
         }
     }
 
-    /** The elements of an array, each as it stands there. */
+    /** The elements of an array, each as raw JSON. */
     static List<String> elements(String json) throws NotReadable {
         try (JsonParser parser = FACTORY.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
@@ -80,7 +80,7 @@ final class RawJson {
         return json.substring((int) from, (int) parser.currentLocation().getCharOffset());
     }
 
-    /** What a JSON string says, null when this is none. */
+    /** Decodes a JSON string; returns null for anything else. */
     static String text(String json) {
         if (json == null || !json.startsWith("\"")) {
             return null;
@@ -93,7 +93,7 @@ final class RawJson {
         }
     }
 
-    /** What a member of an object says; null when it is absent, is no string, or stands behind a mistake. */
+    /** The string value of an object's member; null if it is absent, is not a string, or follows a syntax error. */
     static String textOfMember(String json, String name) {
         try (JsonParser parser = FACTORY.createParser(json)) {
             parser.nextToken();
@@ -121,7 +121,7 @@ final class RawJson {
         return written.toString();
     }
 
-    /** The value on which the parser stands, in one line, and the parser at its end. */
+    /** Returns the parser's current value on one line, and advances the parser to the value's end. */
     static String compact(JsonParser parser) throws IOException {
         StringWriter written = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(written)) {
@@ -139,7 +139,7 @@ final class RawJson {
         return encodable(written.toString());
     }
 
-    /** In UTF-8 half a character would become a question mark. As an escape it reaches the node, which refuses it. */
+    /** Escapes lone surrogates, which UTF-8 encoding would turn into question marks. The node can then reject them. */
     private static String encodable(String json) {
         return LONE_SURROGATE
                 .matcher(json)
@@ -149,7 +149,7 @@ final class RawJson {
     static NotReadable broken(JsonProcessingException e) {
         JsonLocation place = e.getLocation();
         String where = place == null ? "" : " at column " + place.getColumnNr();
-        // The parser's advice is for programmers.
+        // Jackson's wording and advice are meant for programmers.
         String why = e.getOriginalMessage()
                 .replaceFirst(": enable .*", "")
                 .replaceFirst("^Unexpected character \\(('.') [^)]*\\)\\): was expecting", "unexpected $1, expected")
@@ -158,7 +158,7 @@ final class RawJson {
         return new NotReadable("invalid JSON" + where + ": " + why);
     }
 
-    /** Why something is not what it should be, as the end of a sentence. */
+    /** The input is malformed. The message is a clause that ends a sentence. */
     static final class NotReadable extends Exception {
         private static final long serialVersionUID = 1L;
 

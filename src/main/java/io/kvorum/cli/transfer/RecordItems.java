@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** An object for each key, as an export has them, but each on several lines or all in an array. */
+/** Reads one object per key, as in an export, but the objects may span several lines or be in an array. */
 class RecordItems extends TreeItems {
     RecordItems(InputStream in) throws IOException {
         super(in);
@@ -27,7 +27,7 @@ class RecordItems extends TreeItems {
         return null;
     }
 
-    /** What one of the objects says. */
+    /** Parses one of the objects. */
     Item entry(long line, String json) {
         return EntryForm.read(line, json);
     }

@@ -3,7 +3,7 @@ package io.kvorum.cli.transfer;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 
-/** Cuts a file only once the cluster has answered, so that an export which cannot begin leaves the one before as it is. */
+/** Truncates the file only after the cluster has responded, so that an export that cannot start leaves the previous one intact. */
 public final class ReplacingSink implements Sink {
     private final FileChannel file;
     private final long keptBytes;

@@ -1,6 +1,6 @@
 package io.kvorum.cli.transfer;
 
-/** What a person hears while keys move. */
+/** Receives the progress and problems of a bulk run, to show them to the user. */
 public interface Report {
     Report IGNORED = new Report() {
         @Override
@@ -14,19 +14,19 @@ public interface Report {
     };
 
     /**
-     * A part of a file was not taken.
+     * Reports a rejected entry.
      *
-     * @param reason goes on after "line 7: "
+     * @param reason a clause that follows "line 7: "
      */
     void refused(long line, String reason);
 
     /**
-     * The cluster has not been able to help for a while, and is asked again.
+     * Reports that the cluster has been unavailable for a while, and that the run is retrying.
      *
-     * @param reason what a node said, or why none did
+     * @param reason the node's error, or why no node responded
      */
     void waiting(String reason);
 
-    /** So many keys have arrived by now. */
+    /** Reports the total number of keys processed so far. */
     void moved(long keys);
 }

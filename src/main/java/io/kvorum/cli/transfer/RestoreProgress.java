@@ -11,7 +11,7 @@ import java.util.function.Function;
 public final class RestoreProgress {
     private final Pace pace;
     private DoubleSupplier share = () -> Double.NaN;
-    /** NaN for a pipe, which is not verified beforehand. */
+    /** The number of keys in the backup; NaN for a pipe, which is not verified beforehand. */
     private double keys = Double.NaN;
 
     /** @param task makes the pace that reports the given share */
@@ -20,7 +20,7 @@ public final class RestoreProgress {
     }
 
     /**
-     * Reads the whole backup, and so learns how many keys the later passes have before them.
+     * Verifies the whole backup, and counts its keys for the later passes.
      *
      * @param read the share of the file that has been read
      */
@@ -37,7 +37,7 @@ public final class RestoreProgress {
         return pace;
     }
 
-    /** From 0 to 1; NaN if unknown. */
+    /** The progress of the current pass, from 0 to 1; NaN if unknown. */
     public double share() {
         return share.getAsDouble();
     }

@@ -30,7 +30,7 @@ public final class RestoreRun {
     private final Origin target;
     private LongSupplier unfinished = () -> 0;
 
-    /** @param identity asks which cluster responds, the first time right now */
+    /** @param identity fetches the cluster's identity. The constructor makes the first call */
     public RestoreRun(Cluster cluster, Supplier<Origin> identity, Report report) {
         this.cluster = new SameCluster(cluster);
         this.identity = identity;
@@ -44,9 +44,9 @@ public final class RestoreRun {
     }
 
     /**
-     * Finds what the cluster already holds of a backup. Writes nothing.
+     * Finds the entries of a backup that the cluster already holds. Writes nothing.
      *
-     * @param otherData hears of each key with the prefix that has a value which the backup lacks
+     * @param otherData receives each key with the prefix that has a value which the backup lacks
      */
     public RestoredEntries compare(Items backup, String prefix, Clock clock, Pace pace, Consumer<String> otherData)
             throws IOException {
@@ -56,9 +56,9 @@ public final class RestoreRun {
     }
 
     /**
-     * Writes the backup, except for what is restored.
+     * Writes the entries that are not restored yet.
      *
-     * @return the run, whose counts include what was skipped
+     * @return the run, whose counts include the skipped entries
      */
     public ImportRun write(Items backup, RestoredEntries restored, Mode mode, Clock clock, Pace pace)
             throws IOException {
@@ -74,7 +74,7 @@ public final class RestoreRun {
         return new ImportRun(cluster, report, clock, mode, ImportRun.Lookups.IGNORED, patience, pace);
     }
 
-    /** Brings what is in doubt to a quorum, and adds all that is restored to the run's counts. */
+    /** Brings the entries in doubt to a quorum, and adds all restored entries to the run's counts. */
     private void settleDoubts(RestoredEntries restored, ImportRun run, Mode mode, Clock clock, Pace pace)
             throws IOException {
         List<RestoredEntries.Written> inDoubt = restored.inDoubt();

@@ -59,7 +59,7 @@ public final class RestoredEntries {
         return count;
     }
 
-    /** In the order of the file. */
+    /** The entries that may lack a quorum, in file order. */
     List<Written> inDoubt() {
         return newest.stream()
                 .sorted(Comparator.comparingLong(written -> written.entry().line()))

@@ -9,11 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where an export stopped.
+ * The point at which an interrupted export stopped.
  *
- * @param length what its whole lines take; behind them stands a part of one at most
- * @param firstKey the key of the first line, null when that is not whole
- * @param lastKey the key of the last whole line, null when there is none
+ * @param length the length of the complete lines, which at most one partial line follows
+ * @param firstKey the key of the first line, or null if that line is incomplete
+ * @param lastKey the key of the last complete line, or null if there is none
  */
 public record ResumePoint(long length, String firstKey, String lastKey) {
     public static final ResumePoint BEGINNING = new ResumePoint(0, null, null);
@@ -22,9 +22,9 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
     private static final int BLOCK = 64 * 1024;
 
     /**
-     * Looks for it from the end of the file.
+     * Finds the resume point by searching backwards from the end of the file.
      *
-     * @throws IOException when the file is no export, or cannot be read
+     * @throws IOException if the file is not an export, or cannot be read
      */
     public static ResumePoint find(Path export) throws IOException {
         try (FileChannel file = FileChannel.open(export)) {
@@ -54,7 +54,7 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
                 "the file's " + which + " line was not written by \"kvorum export\", so the export cannot be resumed");
     }
 
-    /** The place after the last line end before this one; 0 when there is none. */
+    /** The offset just past the last newline that precedes {@code before}, or 0 if there is none. */
     private static long afterLineEnd(FileChannel file, long before) throws IOException {
         long to = before;
         while (to > 0) {

@@ -38,7 +38,7 @@ public final class SetAsideItems implements Items {
     private static final int HEAD_BYTES = 64 << 10;
     private static final String BACKUP_START = "{\"" + BackupForm.MARK + "\":";
 
-    /** The siblings of an export begin with their value instead. Any line may match, because the first may be corrupt. */
+    /** Matches a stored record; in an export, siblings begin with their value instead. Any line may match, as the first may be corrupt. */
     private static final Pattern RECORD_START =
             Pattern.compile("(?md)^\\{\"key\":\"(?:[^\"\\\\]++|\\\\.)*+\",\"siblings\":\\[\\{\"dot\":\\[");
 
@@ -66,9 +66,9 @@ public final class SetAsideItems implements Items {
         return TextSource.utf8(in, null);
     }
 
-    /** Whether this is a set-aside file. The text stays at its beginning. */
+    /** Whether this is a set-aside file. Does not consume the stream. */
     public static boolean recognizes(BufferedInputStream text) throws IOException {
-        // A backup that breaks off early must fail in its own reader, which tells how far it got.
+        // A truncated backup must fail in its own reader, which reports how far it got.
         return !TextSource.head(text, BACKUP_START.length()).equals(BACKUP_START)
                 && RECORD_START.matcher(TextSource.head(text, HEAD_BYTES)).find();
     }
@@ -101,7 +101,7 @@ public final class SetAsideItems implements Items {
 
     /** Returns null unless the line is corrupt. */
     private Item.Refused add(byte[] read) {
-        // On its way through Windows or a terminal, a file may have got other line ends.
+        // A file that passed through Windows or a terminal may have CRLF line endings.
         byte[] line = read.length > 0 && read[read.length - 1] == '\r' ? Arrays.copyOf(read, read.length - 1) : read;
         if (line.length == 0) {
             return null;
@@ -146,7 +146,7 @@ public final class SetAsideItems implements Items {
         lines.close();
     }
 
-    /** The values in the lines of one key. A merge of the records would let the tombstone that the check leaves hide its value. */
+    /** Collects the values from all lines of one key. Merging the records would let the check's tombstone hide the set-aside value. */
     private static final class Versions {
         private final long line;
         private final List<Versioned> states = new ArrayList<>(1);

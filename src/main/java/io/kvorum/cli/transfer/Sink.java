@@ -2,7 +2,7 @@ package io.kvorum.cli.transfer;
 
 import java.io.IOException;
 
-/** Where keys go that come out of a cluster. */
+/** Receives the keys that are read from a cluster. */
 public interface Sink {
     /**
      * Takes a key with its value.
@@ -11,10 +11,10 @@ public interface Sink {
      */
     void entry(String json) throws IOException;
 
-    /** All keys are there. */
+    /** Called after the last key. */
     void end() throws IOException;
 
-    /** Some keys had too few replicas. Only a form that can say so may take such keys. */
+    /** Reports that some keys had too few replicas. Fails unless the output format can record that. */
     default void markIncomplete() throws IOException {
         throw new IOException("too few replicas responded, so the export could be missing keys");
     }

@@ -1,6 +1,6 @@
 package io.kvorum.cli.transfer;
 
-/** A run that could not go on: the cluster refused the same writes again and again. */
+/** A run cannot continue, for example because the cluster keeps rejecting the same writes. */
 public final class StoppedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class StoppedException extends RuntimeException {
         this.code = code;
     }
 
-    /** Of the last refusal. */
+    /** The code of the last failure. */
     public String code() {
         return code;
     }

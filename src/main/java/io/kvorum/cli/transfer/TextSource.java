@@ -15,11 +15,11 @@ import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A file of text as UTF-8, however it was saved. Byte order marks and the zeros of UTF-16 tell their encoding. Others look alike,
- * so that somebody has to name them: a wrong guess would store other letters.
+ * Converts a text file to UTF-8. Byte order marks and the zero bytes of UTF-16 are detected. Other encodings look alike, so the user must
+ * name them: a wrong guess would store the wrong characters.
  */
 final class TextSource {
-    /** The end of a sentence about a line. */
+    /** The reason given for a line that is not UTF-8. */
     static final String NOT_UTF_8 =
             "the text is not valid UTF-8. Save the file as UTF-8, or specify its encoding, for example --encoding"
                     + " windows-1252";
@@ -28,7 +28,7 @@ final class TextSource {
 
     private TextSource() {}
 
-    /** @param encoding null to find out */
+    /** @param encoding null to detect it */
     static BufferedInputStream utf8(InputStream in, Charset encoding) throws IOException {
         BufferedInputStream source = new BufferedInputStream(in, 1 << 16);
         int[] first = first(source);
@@ -51,7 +51,7 @@ final class TextSource {
                 : new BufferedInputStream(new Transcoded(source, encoding), 1 << 16);
     }
 
-    /** The first bytes, each as one character; the source stays at its beginning. */
+    /** Peeks at the first bytes, with one character for each. */
     static String head(BufferedInputStream source, int bytes) throws IOException {
         source.mark(bytes);
         String head = new String(source.readNBytes(bytes), StandardCharsets.ISO_8859_1);
@@ -75,7 +75,7 @@ final class TextSource {
         return Arrays.equals(first, 0, mark.length, mark, 0, mark.length);
     }
 
-    /** UTF-16 with a mark, or with ASCII at its beginning: there every second byte is zero. */
+    /** Detects UTF-16 by its byte order mark, or by the zero byte of a leading ASCII character. Returns null otherwise. */
     private static Charset wide(int[] first) {
         if (begins(first, 0xff, 0xfe) || (first[0] > 0 && first[1] == 0)) {
             return StandardCharsets.UTF_16LE;
@@ -95,7 +95,7 @@ final class TextSource {
         }
     }
 
-    /** Text of another encoding, written again in UTF-8 while it is read. */
+    /** Transcodes text to UTF-8 as it is read. */
     private static final class Transcoded extends InputStream {
         private static final char MARK = '\uFEFF';
 
@@ -142,7 +142,7 @@ final class TextSource {
                 if (length == 0) {
                     return false;
                 }
-                // The other half of a character may come with the next ones.
+                // The second half of a surrogate pair may arrive with the next read.
                 boolean split = read > 0 && Character.isHighSurrogate(chars[length - 1]);
                 int whole = split ? length - 1 : length;
                 int from = !begun && chars[0] == MARK ? 1 : 0;

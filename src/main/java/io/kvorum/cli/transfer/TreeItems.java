@@ -9,7 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** JSON whose keys do not stand on lines of their own. It is read as one text, so that nothing is known after a mistake. */
+/** Reads JSON that does not have one key per line. It is parsed as a single stream, so nothing after a syntax error can be read. */
 abstract class TreeItems implements Items {
     private static final String LOST = ". The rest of the file was not read";
 
@@ -25,7 +25,7 @@ abstract class TreeItems implements Items {
                         .onUnmappableCharacter(CodingErrorAction.REPORT)));
     }
 
-    /** Moves the parser behind the next key; null at the end. */
+    /** Parses the next item; returns null at the end. */
     abstract Item read() throws IOException;
 
     @Override
@@ -45,7 +45,7 @@ abstract class TreeItems implements Items {
         return new Item.Refused(parser.currentLocation().getLineNr(), reason + LOST);
     }
 
-    /** Where the token begins on which the parser stands. */
+    /** The line on which the parser's current token starts. */
     final long line() {
         return parser.currentTokenLocation().getLineNr();
     }

@@ -20,7 +20,7 @@ final class WatchChanges implements Consumer<WatchEvent> {
     private final Consumer<WatchEvent> changes;
     private final Console console;
 
-    /** What tells each key's value from its next one. The node's {@code limits.watchBytes} bounds the number of keys. */
+    /** The last seen version of each key. The node's {@code limits.watchBytes} bounds the number of keys. */
     private final Map<String, String> versions = new HashMap<>();
     /** During a resync, the keys that it has not named yet; else null. */
     private Set<String> unnamed;

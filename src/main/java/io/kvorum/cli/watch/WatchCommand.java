@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "  kvorum watch --key app/config --state --exec ./reload.sh"
         })
 public final class WatchCommand extends ClientCommand {
-    /** Events that may wait for the output or the command. The node keeps the others, merged by key. */
+    /** How many events may be buffered for the output or the command. The node holds back the rest, merged by key. */
     private static final int WINDOW = 16;
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Literal key prefix; no wildcards.")
@@ -121,7 +121,7 @@ public final class WatchCommand extends ClientCommand {
         WatchOptions keys = key != null
                 ? WatchOptions.ofKey(KeyArgument.decoded(key, this::usage))
                 : WatchOptions.ofPrefix(prefix == null ? "" : prefix);
-        // Each node is tried once, unless the user has said for how long.
+        // Without --timeout, each node is tried once.
         Duration patience = target().timeout() != null ? target().timeout() : Duration.ofMillis(1);
         try {
             return keys.values(values).since(since).timeout(patience);
@@ -130,7 +130,7 @@ public final class WatchCommand extends ClientCommand {
         }
     }
 
-    /** Asks for the state even when it is not to be shown: only who knows all keys can tell which ones a resync lacks. */
+    /** Requests the initial state even if it is not shown, because detecting deletes in a resync requires knowing all keys. */
     private void followChanges(WatchOptions options, Consumer<WatchEvent> each) {
         follow(options.state(true), new WatchChanges(options, state, each, console()));
     }

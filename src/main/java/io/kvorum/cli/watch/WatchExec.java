@@ -14,20 +14,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the command of {@code kvorum watch --exec} for one change after the other. Keys and values never become shell text. */
+/** Runs the command of {@code kvorum watch --exec} for one change at a time. The shell never interprets keys or values. */
 final class WatchExec implements AutoCloseable {
     static final String EVENT = "KVORUM_WATCH_EVENT";
     static final String KEY = "KVORUM_WATCH_KEY";
     static final String ETAG = "KVORUM_WATCH_ETAG";
 
-    /** What a shell ends with when it may not run a program. */
+    /** The shell's exit status for a program that is not executable. */
     private static final int NOT_EXECUTABLE = 126;
 
     private static final long GRACE_SECONDS = 10;
 
     private final String line;
     private final Console console;
-    /** A command that outlived this process would take the part of a value that it has got for the whole. */
+    /** Stops the command at shutdown. If it outlived this process, it would mistake a truncated value for the whole. */
     private final Thread atSignal = new Thread(this::stop, "kvorum-watch-stop");
 
     private Process running;
@@ -72,7 +72,7 @@ final class WatchExec implements AutoCloseable {
         }
     }
 
-    /** Null once the process is ending. */
+    /** Starts the command, or returns null if this process is shutting down. */
     private synchronized Process start(Map<String, String> variables) {
         if (stopping) {
             return null;

@@ -18,7 +18,7 @@ final class WatchLines {
         return event.type().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Of a change of a key. */
+    /** Formats a key's change as text. */
     static String text(WatchEvent change, boolean values) {
         String line = name(change) + " " + KeySpelling.of(change.key());
         return values && change.entry() != null ? line + "\t" + KeyPrinter.shown(change.entry()) : line;
