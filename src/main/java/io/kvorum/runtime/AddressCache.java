@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The addresses of host names, for clients and for nodes. The HTTP client of Vert.x would keep one for five minutes, whatever its DNS
- * record says, but a restarted container may have another. So a name that is in use is looked up again in the background. When a lookup
- * fails, the last addresses stay, so that a DNS outage does not become an outage of the store.
+ * A DNS cache for clients and nodes. The HTTP client of Vert.x would keep an address for five minutes regardless of its TTL, but a
+ * restarted container may have a new one. This cache refreshes the names in use in the background. If a lookup fails, the last addresses
+ * are kept, so that a DNS outage does not take down the store.
  */
 public final class AddressCache {
     private static final Duration CLIENT_REFRESH = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ public final class AddressCache {
     private final Supplier<Promise<List<String>>> promises;
     private final long refreshNanos;
 
-    /** How long calls wait for a lookup after a time without calls, before they try the old addresses. */
+    /** After an idle period, how long calls wait for a fresh lookup before trying the old addresses. */
     private final long graceNanos;
 
     private final Map<String, Host> hosts = new HashMap<>();
@@ -83,7 +83,7 @@ public final class AddressCache {
         return new AddressCache(names, nanoTime, timers, Promise::promise, PEER_REFRESH, Duration.ZERO);
     }
 
-    /** Whether a host is an address already. */
+    /** Whether the host is an IP address. */
     public static boolean isLiteral(String host) {
         return host.startsWith("[") || NetUtil.isValidIpV4Address(host);
     }
@@ -91,7 +91,7 @@ public final class AddressCache {
     /**
      * The addresses of a name, the most promising first.
      *
-     * @return completes within the patience, and fails only if no address of the name is known by then
+     * @return completes within {@code patienceMillis}, and fails only if no address is known by then
      */
     public Future<List<String>> of(String name, long patienceMillis) {
         Host host;
@@ -161,12 +161,12 @@ public final class AddressCache {
         }
     }
 
-    /** Forgets all other names. */
+    /** Evicts the names that are no longer in use. */
     public synchronized void retain(Set<String> inUse) {
         hosts.keySet().retainAll(inUse);
     }
 
-    /** The intended node did not answer at this address, so the other addresses of the name come first from now on. */
+    /** Moves an address to the end of the name's list, because the intended node did not respond there. */
     public synchronized void tryLast(String name, String address) {
         Host host = hosts.get(name);
         if (host == null) {

@@ -15,18 +15,19 @@ import java.util.concurrent.TimeUnit;
  * wait for callbacks that are still in its queue. Thread-safe.
  *
  * <ol>
- *   <li>Tasks begin in their order while fewer than {@link #THREADS} run. A batch ends many calls at once, and waking a thread for each
- *       would cost more than the calls did. So a thread runs one task after the other, and only one more thread is on its way.
- *   <li>The callback of a call that a task has made is a child of that task, which may be waiting for it. So each running task may have one
- *       running child beyond that limit. When a task ends, its parent adopts its children.
- *   <li>Tasks may also wait for each other in ways that the pool cannot see. When none has begun for a while, the newest begins beyond the
- *       limit, because the oldest is probably like those that are stuck.
+ *   <li>Tasks start in order while fewer than {@link #THREADS} are running. A batch completes many calls at once, and waking a thread for
+ *       each would cost more than the calls did. A thread therefore runs tasks back to back, and only one further thread is woken at a
+ *       time.
+ *   <li>If a task makes a call, that call's callback is its child, and the task may be waiting for it. Each running task may therefore have
+ *       one running child beyond the limit. When a task ends, its parent adopts its children.
+ *   <li>Tasks may also wait for each other in ways that the pool cannot see. If none has started for a while, the newest starts beyond the
+ *       limit, because the oldest would probably get stuck too.
  * </ol>
  */
 public final class CallbackPool {
     static final int THREADS = 64;
 
-    /** The limit of the third rule. It leaves a child to each of its tasks. */
+    /** The thread limit for the third rule. It leaves room for one child per task. */
     static final int MAX_WHEN_STALLED = 256;
 
     private static final int MAX_THREADS = 2 * MAX_WHEN_STALLED;
@@ -39,7 +40,7 @@ public final class CallbackPool {
     @SuppressWarnings("ThreadLocalUsage") // a task has children only in its own pool
     private final ThreadLocal<Task> current = new ThreadLocal<>();
 
-    // Guarded by this, as are the fields of tasks. Queues drop a task that has begun when it reaches one of their ends.
+    // Guarded by this, as are the fields of tasks. A queue drops a started task once it reaches either end.
     private final Deque<Task> waiting = new ArrayDeque<>();
     private final Set<Task> parents = new LinkedHashSet<>();
     private int running;
@@ -55,7 +56,7 @@ public final class CallbackPool {
         private boolean hasBegun;
         private Task parent;
 
-        /** Those that wait; null before the first. */
+        /** The waiting children; null before the first. */
         private Deque<Task> children;
 
         private Task lastBegunChild;
@@ -78,7 +79,7 @@ public final class CallbackPool {
     }
 
     /**
-     * @param threads has a thread for each task at once
+     * @param threads runs each task immediately on a thread of its own
      * @param later runs a task after the time that counts as a stall
      */
     CallbackPool(Executor threads, Executor later) {
@@ -111,7 +112,7 @@ public final class CallbackPool {
         }
     }
 
-    /** The task itself while it runs; null when neither it nor an ancestor does. */
+    /** The task if it is still running, otherwise its nearest running ancestor, or null. */
     private static Task runningAncestor(Task task) {
         Task ancestor = task;
         while (ancestor != null && ancestor.work == null) {
@@ -213,7 +214,7 @@ public final class CallbackPool {
         current.remove();
     }
 
-    /** Ends the last task of this thread, which is null for a thread that has just come, and begins its next one if there is any. */
+    /** Ends this thread's previous task, which is null on a new thread, and starts its next task if there is one. */
     private Task advance(Task last) {
         Task task;
         boolean needsThread;

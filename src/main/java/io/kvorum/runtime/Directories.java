@@ -13,16 +13,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Directories, in which a file has its name for good only once they were synced themselves. */
+/** Creates and syncs directories. A file's name is durable only after its directory has been synced. */
 final class Directories {
     private Directories() {}
 
     /**
-     * Creates the directory with those above it, unless it is there, and has their names on disk. What it creates is for its owner
-     * alone; a directory that is there keeps its mode.
+     * Durably creates the directory and any missing parents. New directories are accessible only to their owner, and existing ones keep
+     * their mode.
      *
-     * @return its real path
-     * @throws StorageException IO when that cannot be done
+     * @return the directory's real path
+     * @throws StorageException IO if it cannot be created
      */
     static Path create(Path directory) {
         try {
@@ -60,10 +60,10 @@ final class Directories {
     }
 
     /**
-     * Opens a directory to be synced, and syncs it.
+     * Opens a directory for syncing, and syncs it once.
      *
-     * @return null on Windows: directories cannot be opened there, and NTFS journals its metadata
-     * @throws StorageException IO when it cannot be synced, be it that its file system never can
+     * @return null on Windows, where directories cannot be opened and NTFS journals its metadata
+     * @throws StorageException IO if the sync fails or the file system does not support it
      */
     static FileChannel open(Path directory) throws IOException {
         if (System.getProperty("os.name").startsWith("Windows")) {

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Tells errors of the disk apart. The JDK gives the system's sentence alone, in the language of whoever started the process. Made
- * before anything goes wrong: without a descriptor the sentences cannot be looked up any more.
+ * Classifies disk errors by their message, because the JDK provides only the system's localized text. Create this in advance: the messages
+ * cannot be looked up once the process is out of descriptors.
  */
 final class DiskErrors {
     // errno(3) of Linux.
@@ -29,7 +29,7 @@ final class DiskErrors {
             sentence(ENOSYS, "Function not implemented"),
             sentence(ENOTSUP, "Operation not supported"));
 
-    /** Whether there was no room, or none that this user may take. */
+    /** Whether the disk is full or the user's disk quota is exceeded. */
     boolean isFull(IOException e) {
         return speaksOf(full, e);
     }
@@ -39,7 +39,7 @@ final class DiskErrors {
         return speaksOf(noDescriptor, e);
     }
 
-    /** Whether the file system does not know what it was asked for. */
+    /** Whether the file system does not support the operation. */
     boolean isUnsupported(IOException e) {
         return speaksOf(unsupported, e);
     }
@@ -49,7 +49,7 @@ final class DiskErrors {
         return sentences.stream().anyMatch(message::contains);
     }
 
-    /** What this process is told, as the native transport hears it too; the other text where there is none. */
+    /** The system's localized message for an errno, obtained through the native transport. Falls back to English without that transport. */
     private static String sentence(int errno, String english) {
         if (!Epoll.isAvailable()) {
             return english;

@@ -10,18 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One named daemon thread that runs disk work in the order given. The queue is not bounded here: the log has one piece of
- * work under way at a time, and its batches bound what waits. Callable from any thread.
+ * A named daemon thread that runs disk work in submission order. The queue is unbounded, because the log submits one task at a time and
+ * limits its own batches. Callable from any thread.
  */
 public final class DiskThread implements Background, AutoCloseable {
     private final ThreadPoolExecutor executor;
     private final Consumer<Runnable> loop;
 
     /**
-     * Starts the thread with the first work.
+     * Creates the executor, whose thread starts with the first task.
      *
      * @param name the thread's name
-     * @param loop runs a callback on the owner's event loop, in the order given
+     * @param loop runs callbacks in order on the owner's event loop
      */
     public DiskThread(String name, Consumer<Runnable> loop) {
         this(name, 1, loop);
@@ -54,7 +54,7 @@ public final class DiskThread implements Background, AutoCloseable {
                 try {
                     result = work.call();
                 } catch (Throwable e) {
-                    // Errors too: an OutOfMemoryError that vanished here would leave its writer waiting for ever.
+                    // Catch errors too, because a lost OutOfMemoryError would leave the writer waiting forever.
                     loop.accept(() -> failed.accept(e));
                     return;
                 }
@@ -65,7 +65,7 @@ public final class DiskThread implements Background, AutoCloseable {
         }
     }
 
-    /** Ends the thread after the work given so far; work given later fails. Does not wait. */
+    /** Stops the thread after the work submitted so far, without waiting. Later work fails. */
     @Override
     public void close() {
         executor.shutdown();

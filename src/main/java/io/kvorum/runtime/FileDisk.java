@@ -31,32 +31,32 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One directory of the file system, held by an exclusive lock on its file {@code LOCK} until closed. Used by one thread at
- * a time, but for {@link #close}, and for {@link #list}, {@link #size} and {@link #usableBytes}, which any thread may call.
+ * A directory in the file system, held through an exclusive lock on its {@code LOCK} file until closed. Used by one thread at a time,
+ * except that any thread may call {@link #close}, {@link #list}, {@link #size} and {@link #usableBytes}.
  */
 public final class FileDisk implements Disk, AutoCloseable {
     static final String LOCK = "LOCK";
 
-    /** A disk with less room than this after a failed write is taken for full, whatever language the error speaks. */
+    /** After a failed write, a disk with less free space than this counts as full, whatever the error message says. */
     private static final long NEARLY_FULL_BYTES = 1 << 20;
 
     /**
-     * File systems on which a write that is to end on disk does. Some of those that are reached over a network take no notice of
-     * it, and only an fsync reaches their server.
+     * File systems that are known to honour synchronous writes. Some network file systems ignore the flag, so only an fsync reaches their
+     * server.
      */
     private static final Set<String> SYNC_AS_THEY_WRITE =
             Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "overlay", "tmpfs");
 
-    // The operating system's lock belongs to the process, and closing any channel on the file gives it up: two nodes in
-    // one process must not get as far as opening it.
+    // A file lock belongs to the process, and closing any channel on the file releases it. A second node in this
+    // process must therefore be stopped before it opens the file.
     private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
-    /** Null where it cannot be told, as in a directory that was made the root and is no mount point. */
+    /** Null if it cannot be determined, as in a chroot that is not a mount point. */
     private final FileStore store;
 
     private final FileChannel lockChannel;
-    /** Null on Windows. Open all the time: a sync that found no descriptor would count as one that failed. */
+    /** Null on Windows. Kept open, because running out of descriptors would otherwise count as a failed sync. */
     private final FileChannel directoryChannel;
 
     private final DiskErrors errors = new DiskErrors();
@@ -65,16 +65,16 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private FileDisk(Path directory, FileChannel lockChannel) throws IOException {
         this.directory = directory;
-        // Finding it reads the mount table; asking it is one cheap call.
+        // Finding the store reads the mount table, so do it once. Querying the store is cheap.
         this.store = storeOrNull(directory);
         this.lockChannel = lockChannel;
         this.directoryChannel = Directories.open(directory);
     }
 
     /**
-     * Takes the directory, creating it when it is absent. Blocks.
+     * Locks the directory, and creates it if necessary. Blocks.
      *
-     * @throws StorageException LOCKED when somebody else has it, IO when it cannot be used
+     * @throws StorageException LOCKED if it is already in use, IO if it is unusable
      */
     public static FileDisk open(Path directory) {
         Path real = Directories.create(directory);
@@ -153,11 +153,11 @@ public final class FileDisk implements Disk, AutoCloseable {
         ByteBuffer pid = StandardCharsets.UTF_8.encode(ProcessHandle.current().pid() + "\n");
         int length = pid.remaining();
         try {
-            // In this order it needs no room but that of the last pid.
+            // Writing before truncating reuses the old pid's space, which matters on a full disk.
             channel.write(pid, 0);
             channel.truncate(length);
         } catch (IOException full) {
-            // The lock holds without it: only people look for the pid, and a full disk can still be read.
+            // The pid is only informational, and a node with a full disk can still serve reads.
         }
     }
 
@@ -176,11 +176,11 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /**
-     * Lets files that are opened from now on be written over by an event loop, if it is one of io_uring and the file system is
-     * known to sync as it writes.
+     * Lets an event loop overwrite the files opened from now on. This needs an io_uring loop, and a file system that is known to honour
+     * synchronous writes.
      *
-     * @param loop the owner's
-     * @param owner runs what is told of an overwrite, on that loop
+     * @param loop the owner's event loop
+     * @param owner runs the callbacks of an overwrite on that loop
      * @return this disk
      */
     public FileDisk overwrittenBy(EventLoop loop, Consumer<Runnable> owner) {
@@ -303,10 +303,10 @@ public final class FileDisk implements Disk, AutoCloseable {
         return full ? new DiskFullException("The disk that holds " + directory + " is full", e) : e;
     }
 
-    /** Gives the directory up, once. Callable from any thread. */
+    /** Releases the directory. Idempotent, and callable from any thread. */
     @Override
     public void close() throws IOException {
-        // Closed twice it would give up the hold of whoever took the directory in between.
+        // A second close must not release the directory for a node that has locked it since.
         if (!closed.getAndSet(true)) {
             try {
                 lockChannel.close();
@@ -322,7 +322,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     /** A file open for writing. */
     private final class OpenFile implements DiskFile {
         private final FileChannel channel;
-        /** Null when no loop writes over it. */
+        /** Null if no event loop overwrites this file. */
         private final UringFile onLoop;
 
         OpenFile(FileChannel channel, UringFile onLoop) {

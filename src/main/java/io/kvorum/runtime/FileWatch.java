@@ -15,20 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what was made of some files in step with them. It compares contents, for times and events say nothing reliable where a
- * link is turned, as Kubernetes does it. Files that are of no use leave in force what was. Callable from any thread that may block.
+ * Reloads files when they change. It compares contents, because timestamps and events are unreliable when a symbolic link is swapped, as
+ * Kubernetes does. If new contents are invalid, the previous ones stay in effect. Callable from any thread that may block.
  */
 public final class FileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
-    /** A read that outlasts so many looks is reported. */
+    /** A read that outlasts this many polls is reported. */
     private static final int PATIENT_LOOKS = 5;
 
     private static final long IDLE_THREAD_SECONDS = 2;
 
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final Map<Path, NamedPipe> pipes = new ConcurrentHashMap<>();
-    /** At most one for each group of files and one for each pipe. Nothing ends a read that hangs, so they are daemons. */
+    /** At most one thread for each group of files and each pipe. They are daemons, because a hung read cannot be cancelled. */
     private final Executor threads = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "kvorum-files");
@@ -37,11 +37,11 @@ public final class FileWatch {
             });
 
     /**
-     * Reads files that belong together now, and again whenever one of them has changed.
+     * Reads a group of related files now, and again whenever one of them changes.
      *
-     * @param take gets their texts, in their order, and puts them in force; or throws {@link IllegalArgumentException} with a
-     *     message that holds no secret
-     * @throws IllegalArgumentException when they are of no use now
+     * @param take receives their contents in order and applies them, or throws {@link IllegalArgumentException} with a message that
+     *     contains no secret
+     * @throws IllegalArgumentException if the files are unusable now
      */
     public void add(List<NamedFile> files, Consumer<List<String>> take) {
         for (NamedFile file : files) {
@@ -67,17 +67,17 @@ public final class FileWatch {
         return all.isEmpty();
     }
 
-    /** To be called every second. Does not block: each group of files is read on a thread of its own, so none holds up another. */
+    /** Polls the files without blocking; call this every second. Each group is read on its own thread, so none delays another. */
     public void lookInBackground() {
         all.forEach(watched -> watched.lookOn(threads));
     }
 
-    /** One look, on the calling thread. */
+    /** Polls the files once, on the calling thread. */
     public void look() {
         all.forEach(watched -> watched.lookOn(Runnable::run));
     }
 
-    /** How many of the things that are watched are not as their files say. Does not block. */
+    /** The number of file groups that could not be reloaded. Does not block. */
     public long stale() {
         return all.stream().filter(watched -> watched.reported != null).count();
     }
@@ -85,7 +85,7 @@ public final class FileWatch {
     private final class Watched {
         private final List<NamedFile> files;
         private final Consumer<List<String>> take;
-        /** The look that is under way, and those that were left out for it. */
+        /** Counts the poll in progress and the polls skipped because of it. */
         private final AtomicInteger looks = new AtomicInteger();
 
         private List<String> inForce;
@@ -125,7 +125,7 @@ public final class FileWatch {
                 reported = null;
             } catch (RuntimeException e) {
                 String fault = String.valueOf(e.getMessage());
-                // At the first look somebody may be halfway through a copy.
+                // Report only a repeated fault, because the first poll may have caught a copy in progress.
                 if (fault.equals(lastFault) && !fault.equals(reported)) {
                     report(fault);
                 }

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Looks names up with the settings of a Vert.x, but not through its cache: Docker's DNS records live for ten minutes, although a container
- * may move at any time. Callable on any context. It answers on none, because a worker that blocks would keep the answer from all others.
+ * Resolves names with the settings of a Vert.x instance, but bypasses its cache. Docker's DNS records live for ten minutes, although a
+ * container may move at any time.
+ *
+ * <p>Callable on any context. Callbacks run outside any context, because a blocked worker would withhold the result from all other callers.
  */
 public final class FreshNames implements Names {
     private static final int HOSTS_REFRESH_NANOS = 1_000_000_000;

@@ -8,15 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects garbage in a JVM whose heap is larger than its memory limit. Such a JVM sees no need to, so the kernel would kill it however
- * few records it holds. A running JVM cannot be given a smaller heap.
+ * Forces garbage collection in a JVM whose heap exceeds its memory limit. Such a JVM sees no need to collect, so the kernel would kill it
+ * however few records it holds. A running JVM's maximum heap cannot be lowered.
  */
 public final class HeapGuard {
     private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
     private static final long EVERY_MILLIS = 50;
-    /** This part of the heap fills between two collections in any case, lest they follow each other without end. */
+    /** At least an eighth of the heap fills between two collections, so that they cannot run back to back. */
     private static final int MIN_PART = 8;
-    /** With a committed heap of more than so many times the limit, a full collection alone would exceed the limit. */
+    /** If the committed heap exceeds this multiple of the limit, a full collection alone would exceed the limit. */
     private static final int MAX_LIMITS = 20;
     /** As in jvm.options. */
     private static final int ADVISED_HEAP_PERCENT = 60;
@@ -33,7 +33,7 @@ public final class HeapGuard {
         this.threshold = heapBytes;
     }
 
-    /** For a node that has a process of its own. Does nothing if the heap fits. */
+    /** Starts the guard unless the heap fits. Only for a node that runs in its own process. */
     public static void start(Vertx vertx) {
         Runtime jvm = Runtime.getRuntime();
         long heap = MachineMemory.heapBytes();

@@ -3,11 +3,11 @@ package io.kvorum.runtime;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
-/** The pieces that G1 cuts the heap into. An object of more than half of one gets whole regions for itself. */
+/** The regions into which G1 divides the heap. An object larger than half a region occupies whole regions. */
 public final class HeapRegions {
     private HeapRegions() {}
 
-    /** Length of a region, 0 when this JVM's collector has none. */
+    /** The region size, or 0 if this JVM's collector has no regions. */
     public static int bytes() {
         try {
             HotSpotDiagnosticMXBean flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);

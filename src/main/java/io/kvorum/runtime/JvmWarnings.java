@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the operator's JVM flags that have no effect, or that do not fit the memory limit. The JVM reports neither: the last flag of a
- * name wins, and jvm.options tells it to skip flags that it does not know.
+ * Finds JVM flags that have no effect or do not fit the memory limit. The JVM reports neither: the last occurrence of a flag wins, and
+ * jvm.options makes it skip unknown flags.
  *
- * @param arguments of the JVM, in the order in which it read them
+ * @param arguments the JVM's arguments, in the order in which it read them
  * @param isKnown whether the JVM has an -XX flag of that name
- * @param heapBytes the largest heap
+ * @param heapBytes the maximum heap size
  * @param limitBytes the memory of the container or machine
  */
 public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, long heapBytes, long limitBytes) {
@@ -26,20 +26,20 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
 
     private static final Pattern NAMED = Pattern.compile("-XX:[+-]?([^=:]*).*|(-D[^=]*).*", Pattern.DOTALL);
 
-    /** Everything but the -XX flags, about which the JVM can be asked. */
+    /** Matches the valid arguments other than -XX flags, which are checked by asking the JVM. */
     private static final Pattern STANDARD = Pattern.compile(
             "[^-].*|-(D|-|agent|javaagent|verbose|ea|da|esa|dsa|enable|disable|server|client|splash).*"
                     + "|-X(batch|bootclasspath|check|comp|concurrentio|debug|diag|dock|future|int|log|maxf|maxjitcodesize|minf"
                     + "|mixed|mn|ms|mx|noagent|noclassgc|rs|run|share|showSettings|ss|startOnFirstThread|verify).*",
             Pattern.DOTALL);
 
-    /** Two name files of further flags. Huge pages are in jvm.options, although only Linux knows them. */
+    /** Valid flags that the JVM may not list. Two name files with more flags, and the third is in jvm.options but exists only on Linux. */
     private static final Set<String> UNLISTED = Set.of("Flags", "VMOptionsFile", "UseTransparentHugePages");
 
-    /** Each occurrence of these adds to the others. */
+    /** Flags whose occurrences accumulate instead of overriding each other. */
     private static final Set<String> REPEATABLE = Set.of("CompileCommand", "OnError", "OnOutOfMemoryError");
 
-    /** Flags that the JVM ignores in any order, if another one is set. */
+    /** Maps a flag to the one that overrides it, regardless of their order. */
     private static final Map<String, String> SUPERSEDED = Map.of(
             "MaxRAMFraction", "MaxRAMPercentage",
             "InitialRAMFraction", "InitialRAMPercentage");
@@ -51,13 +51,13 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
     /** Variables that start scripts read, but the JVM does not. */
     private static final List<String> SCRIPT_VARIABLES = List.of("KVORUM_JAVA_OPTS", "JAVA_OPTS", "JVM_OPTS");
 
-    /** What the JVM takes outside the heap. */
+    /** The memory that the JVM needs outside the heap. */
     private static final long MIN_NATIVE_BYTES = 140L << 20;
 
     /** Above the share that jvm.options gives to the heap, even after the JVM has rounded it up. */
     private static final int LARGE_HEAP_PERCENT = 65;
 
-    /** The sentences for this JVM. */
+    /** The warnings for the running JVM. */
     public static List<String> ofThisJvm(Map<String, String> environment) {
         // A JVM other than HotSpot cannot be asked for its flags.
         boolean canBeAsked = MachineMemory.flag("MaxHeapSize").isPresent();
@@ -89,7 +89,7 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
         return warnings.stream().distinct().toList();
     }
 
-    /** Negative without jvm.options. */
+    /** The index of the first flag from jvm.options, or -1 without that file. */
     private int startOfOptionsFile() {
         int marker = arguments.stream().map(JvmWarnings::name).toList().indexOf(HEAP_PERCENT);
         return arguments.subList(0, marker + 1).lastIndexOf(SKIP_UNKNOWN);
@@ -148,7 +148,7 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
         return flags.stream().filter(flag -> name(flag).equals(name)).reduce((first, second) -> second);
     }
 
-    /** What flags that override each other have in common. */
+    /** The flag's name. Flags with the same name override each other. */
     private static String name(String argument) {
         Matcher named = NAMED.matcher(argument);
         if (named.matches()) {
@@ -157,7 +157,7 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
         return argument.startsWith("-Xmn") ? "MaxNewSize" : argument;
     }
 
-    /** The value of a system property, also of a misspelt one, may be a password. */
+    /** Hides the value of a system property, even a misspelt one, because it may be a password. */
     private static String shown(String argument) {
         return argument.startsWith("-X") ? argument : argument.replaceFirst("(?s)=.*", "");
     }

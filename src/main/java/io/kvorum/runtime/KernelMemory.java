@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What Linux says of the memory of this process. JDKs without the fix JDK-8349988 miss a container's limit on kernels that lack the
- * controllers of cgroup v1, so the files are read here.
+ * This process's memory figures, as Linux reports them. They are read directly, because JDKs without the fix for JDK-8349988 miss a
+ * container's limit on kernels without cgroup v1 controllers.
  *
- * @param root of the file system
+ * @param root the root of the file system
  */
 record KernelMemory(Path root) {
     /** Also stands for a figure that is not known, as on other systems. */
@@ -22,7 +22,7 @@ record KernelMemory(Path root) {
         return bytes("proc/meminfo", "MemTotal:").orElse(UNLIMITED);
     }
 
-    /** What this process holds and the kernel cannot take back; 0 if that is not known. */
+    /** This process's anonymous memory, which the kernel cannot reclaim; 0 if unknown. */
     long anonymousBytes() {
         return bytes("proc/self/status", "RssAnon:").orElse(0);
     }

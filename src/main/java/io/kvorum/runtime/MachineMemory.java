@@ -16,17 +16,17 @@ import java.util.stream.Stream;
  * @param holdsSystem whether this is the whole machine. The operating system then needs a part of it.
  */
 public record MachineMemory(long bytes, boolean holdsSystem) {
-    /** Of a node that may use no more than its heap. */
+    /** The value for a node that may use only its heap. */
     public static final MachineMemory NONE = new MachineMemory(0, false);
 
     /** Set by jvm.options to the percentage that it gives to the heap. */
     static final String HEAP_PERCENT = "kvorum.offHeapAtHeapPercent";
 
-    /** All that the process may take, written like the size of -Xmx. */
+    /** The system property for the total memory that the process may use, written like the size in -Xmx. */
     static final String GRANTED = "kvorum.memory";
 
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,7})([mMgG])");
-    /** Less than in jvm.options: the collector's tables for too large a heap take memory too, and its young generation lies apart. */
+    /** Lower than in jvm.options, because an oversized heap needs larger collector tables, and its young generation uses separate pages. */
     private static final int GUARDED_HEAP_PERCENT = 40;
 
     private static final KernelMemory KERNEL = new KernelMemory(Path.of("/"));
@@ -68,8 +68,8 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
     }
 
     /**
-     * {@link #NONE} without jvm.options, and when the operator has sized the heap or direct memory: then that size is meant. With
-     * -Dkvorum.memory the heap may have any size that fits.
+     * The memory of this JVM's node. It is {@link #NONE} without jvm.options, or if the operator has sized the heap or direct memory
+     * explicitly. With -Dkvorum.memory, the heap may have any size that fits.
      */
     public static MachineMemory ofThisJvm() {
         Integer percent = Integer.getInteger(HEAP_PERCENT);
@@ -83,7 +83,7 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         long machine = Math.min(installed, limitBytes());
         if (!isGranted) {
             long heap = size("MaxHeapSize").orElse(0L);
-            // Newer JDKs have no MaxRAM, and other systems tell nothing. The heap shows what the JVM has gone by.
+            // Newer JDKs have no MaxRAM, and only Linux reports its memory. The heap size reveals what the JVM assumed.
             machine = Math.min(machine, size("MaxRAM").orElse(heap * 100 / percent));
             if (!isShareOf(machine, heap, percent)) {
                 return NONE;

@@ -12,10 +12,10 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Gives memory back to the system, for a node with records on disk, which reads them through the page cache.
+ * Returns memory to the operating system, whose page cache serves the reads of the disk engine.
  *
- * <p>jvm.options sizes the heap before the engine is known, and a running JVM cannot be given a lower maximum. But G1 stays within the
- * heap that it has committed until it comes under pressure, and a full collection can reduce that.
+ * <p>jvm.options sizes the heap before the engine is known, and a running JVM's maximum cannot be lowered. But G1 stays within its
+ * committed heap until it comes under pressure, and a full collection can shrink that.
  */
 public final class MemoryTrimmer {
     private static final long TICK_MILLIS = 100;
@@ -23,11 +23,11 @@ public final class MemoryTrimmer {
     private static final int USUAL_TICKS = 600;
     /** G1 returns memory in the background, so the effect of a trim shows late. */
     private static final int MIN_TICKS = 3;
-    /** Above this share of its limit a node does not wait. In 512 MiB, the whole heap and RocksDB together barely fit. */
+    /** Above this share of its limit, a node trims early. In 512 MiB, the whole heap and RocksDB together barely fit. */
     private static final double URGENT_SHARE = 0.85;
-    /** G1 keeps a part in reserve, so about half of the maximum is then in use. */
+    /** The target for the committed heap. G1 keeps part of it in reserve, so about half of the maximum is then in use. */
     private static final double COMMITTED_SHARE = 0.625;
-    /** Less growth than to this share of the maximum is not worth a pause. */
+    /** A committed heap below this share of the maximum is not worth a pause to shrink. */
     private static final double TOLERATED_SHARE = 0.8;
 
     private static final String MAX_FREE = "MaxHeapFreeRatio";
@@ -117,7 +117,7 @@ public final class MemoryTrimmer {
                             null,
                             null);
         } catch (JMException noSuchCommand) {
-            // Only JVMs for Linux have it.
+            // Only JVMs for Linux have this command.
         }
     }
 }

@@ -12,20 +12,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A small file that a setting or a flag names: a key, a certificate, accounts. All methods block. No message holds any of its content.
+ * A small file that a setting or flag names, such as a key, a certificate or the accounts. All methods block. Messages never include the
+ * file's content.
  *
- * @param name of the setting or flag, for messages
- * @param isSecret whether others must not read it
+ * @param name the setting or flag, for messages
+ * @param isSecret whether other users must not be able to read it
  */
 public record NamedFile(String name, Path path, boolean isSecret) {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    /** A file that anybody may read; a first {@code ~} is the home directory. */
+    /** A file that anyone may read. A leading {@code ~} means the home directory. */
     public static NamedFile open(String name, String path) {
         return new NamedFile(name, expanded(path), false);
     }
 
-    /** A file that others must not read; a first {@code ~} is the home directory. */
+    /** A file that other users must not read. A leading {@code ~} means the home directory. */
     public static NamedFile secret(String name, String path) {
         return new NamedFile(name, expanded(path), true);
     }
@@ -35,9 +36,9 @@ public record NamedFile(String name, Path path, boolean isSecret) {
     }
 
     /**
-     * The text, with plain line ends and without a byte order mark. Such a mark may announce UTF-16, as PowerShell writes it.
+     * Reads the text, with LF line endings and without a byte order mark. Accepts UTF-16 with such a mark, as PowerShell writes it.
      *
-     * @throws IllegalArgumentException when it cannot be read
+     * @throws IllegalArgumentException if the file cannot be read
      */
     public String read() {
         try (InputStream in = Files.newInputStream(path)) {
@@ -76,12 +77,12 @@ public record NamedFile(String name, Path path, boolean isSecret) {
                 : unusable("no such file");
     }
 
-    /** Says what is wrong with the file. */
+    /** Creates an error that names the file and its problem. */
     public IllegalArgumentException unusable(String why) {
         return new IllegalArgumentException(name + " (" + path + ") cannot be used: " + why);
     }
 
-    /** A warning, with the command that mends it, when every user of the machine may read a secret or change any such file. */
+    /** A warning, with the command that fixes it, if the file is world-writable or is a world-readable secret. */
     public Optional<String> exposure() {
         Set<PosixFilePermission> allowed;
         try {

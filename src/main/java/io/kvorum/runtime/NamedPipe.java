@@ -3,7 +3,7 @@ package io.kvorum.runtime;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What was last written to a pipe that stands in place of a file. A pipe yields a text only once. Callable from any thread. */
+/** Remembers the last text written to a pipe that replaces a file, because a pipe yields it only once. Callable from any thread. */
 final class NamedPipe {
     private final NamedFile file;
     private final Executor threads;
@@ -11,7 +11,7 @@ final class NamedPipe {
     private volatile String text;
     private volatile IllegalArgumentException failure;
 
-    /** @param threads on which a read may wait for ever */
+    /** @param threads runs the reads, which may block forever */
     NamedPipe(NamedFile file, Executor threads) {
         this.file = file;
         this.threads = threads;
@@ -25,9 +25,9 @@ final class NamedPipe {
     }
 
     /**
-     * Does not block; sees to it that somebody waits for the next text.
+     * Returns the latest text without blocking, and makes sure that a thread is waiting for the next.
      *
-     * @throws IllegalArgumentException when nothing has come yet, or the last read failed
+     * @throws IllegalArgumentException if nothing has arrived yet, or the last read failed
      */
     String latest() {
         if (isReading.compareAndSet(false, true)) {
@@ -46,7 +46,7 @@ final class NamedPipe {
     private void readNext() {
         try {
             String next = file.read();
-            // A pipe of the shell stays empty once it was read.
+            // A pipe created by the shell stays empty after the first read.
             if (!next.isEmpty()) {
                 text = next;
             }

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Where the data of a node are, and whose data lie unused beside them. */
+/** Finds a node's data directory, and unused data directories next to it. */
 public final class NodeDirectory {
     private static final Path HOME = Path.of("~");
 
     private NodeDirectory() {}
 
     /**
-     * The directory of a node. A shell turns {@code ~} into the home directory, but not behind an equals sign, and nobody does so
-     * in a file. What was stored in a directory of that name before stays in use.
+     * Resolves a node's directory. Expands {@code ~}, because no shell does so after an equals sign or in a file. An existing directory
+     * that is literally named {@code ~} stays in use.
      *
      * @param working the directory in which the process was started
      * @param home the user's home directory
@@ -27,7 +27,7 @@ public final class NodeDirectory {
         return home.resolve(HOME.relativize(written)).resolve(id);
     }
 
-    /** Directories beside a new one that hold a store which no process of this machine uses; none beside one that has a store. */
+    /** The neighbouring directories with a store that no local process uses. Empty if the given directory already has a store. */
     public static List<Path> unusedBeside(Path directory) {
         if (hasStore(directory)) {
             return List.of();
@@ -51,7 +51,9 @@ public final class NodeDirectory {
         }
     }
 
-    /** Judged by the pid alone: whoever tried the lock would be in the way of a node that is just starting. */
+    /**
+     * Whether the directory's process is gone. Checks only the pid, because trying the lock could obstruct a node that is just starting.
+     */
     private static boolean isLeft(Path directory) {
         try {
             return ProcessHandle.of(FileDisk.lastHolder(directory)).isEmpty();

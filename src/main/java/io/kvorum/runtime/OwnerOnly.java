@@ -9,13 +9,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Creates what holds users' data so that its owner alone can read it, whatever the umask is. The mode is set by the call that
- * creates, for whoever opened a file before a later {@code chmod} could go on reading it.
+ * Creates files and directories for user data that only their owner can read, whatever the umask. The mode is set at creation, because
+ * anyone who opened the file before a later {@code chmod} could keep reading it.
  */
 public final class OwnerOnly {
     private OwnerOnly() {}
 
-    /** Opens a file. If that creates it, it has mode 600; one that is there keeps its mode. */
+    /** Opens a file. A new file gets mode 600, and an existing one keeps its mode. */
     public static FileChannel open(Path file, OpenOption... options) throws IOException {
         return FileChannel.open(file, Set.of(options), mode(file, "rw-------"));
     }
@@ -25,7 +25,7 @@ public final class OwnerOnly {
         return mode(directory, "rwx------");
     }
 
-    /** Whether files have modes there. On Windows they inherit the rights of their folder. */
+    /** Whether the file system has POSIX modes. On Windows, files inherit the permissions of their folder. */
     public static boolean hasModes(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }

@@ -6,12 +6,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Implements {@link io.kvorum.port.Table#expectCompaction}. RocksDB compacts each flush with many deletion markers down
- * to the last level, so a cleanup would rewrite all hash rows once per flush. That rule cannot be turned off, so all
- * automatic compactions are, for as long as no level is over its size. Used by the thread that applies batches.
+ * Implements {@link io.kvorum.port.Table#expectCompaction}. RocksDB compacts each flush with many deletion markers down to the last level,
+ * so a cleanup would rewrite all hash rows once per flush. That rule cannot be turned off, so all automatic compactions are paused while no
+ * level exceeds its size. Used by the thread that applies batches.
  */
 final class RocksCompactionPause {
-    /** Scans that have passed this many markers end the pause. An application that drains a queue passes them often. */
+    /** The pause ends once scans have skipped this many deletion markers. An application that drains a queue skips them often. */
     static final int MAX_SCANNED_MARKERS = 1 << 20;
 
     private final AtomicLong scannedMarkers = new AtomicLong();
@@ -35,7 +35,7 @@ final class RocksCompactionPause {
                 && scannedMarkers.get() < MAX_SCANNED_MARKERS
                 && db.getLongProperty("rocksdb.estimate-pending-compaction-bytes") == 0;
         if (pauses != mayBePaused) {
-            // A call that fails may have had its effect.
+            // A failed call may still have taken effect.
             mayBePaused = true;
             db.setOptions(MutableColumnFamilyOptions.builder()
                     .setDisableAutoCompactions(pauses)

@@ -24,7 +24,7 @@ record RocksFile(Path file) implements Tables.TableFile {
             try {
                 read(reader, SstFileReaderIterator::seekToFirst, SstFileReaderIterator::next, rows);
             } catch (RocksDBException damage) {
-                // No iterator passes a damaged block, so the rows behind it are read from the other end.
+                // An iterator cannot get past a damaged block, so the rows after it are read backwards from the end.
                 read(reader, SstFileReaderIterator::seekToLast, SstFileReaderIterator::prev, rows);
             }
         } catch (RocksDBException e) {

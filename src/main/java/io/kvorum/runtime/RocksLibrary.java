@@ -19,7 +19,7 @@ final class RocksLibrary {
 
     private RocksLibrary() {}
 
-    /** @throws StorageException IO, with what to do, when it is missing or does not fit this machine */
+    /** @throws StorageException IO, with advice, if the library is missing or does not fit this machine */
     static synchronized void load() {
         if (loaded) {
             return;
@@ -62,7 +62,7 @@ final class RocksLibrary {
 
     private static void loadNativeCode() throws IOException {
         try {
-            // The image has it unpacked, because its file system may be read-only.
+            // The container image ships the library unpacked, because its file system may be read-only.
             System.loadLibrary(Environment.getJniLibraryName("rocksdb"));
         } catch (UnsatisfiedLinkError notInstalled) {
             unpackAndLoad();

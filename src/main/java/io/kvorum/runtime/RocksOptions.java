@@ -22,10 +22,10 @@ import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
-/** How RocksDB is set up. One budget covers write buffers, cached rows, indexes and filters. Closed after its database. */
+/** RocksDB's configuration. One memory budget covers write buffers, cached rows, indexes and filters. Close it after its database. */
 final class RocksOptions implements AutoCloseable {
     static final int WRITE_BUFFERS = 4;
-    /** So many more files may arrive while level 0 waits for its compaction. */
+    /** The number of extra files that may accumulate while level 0 waits for its compaction. */
     private static final int LEVEL0_BACKLOG_FILES = 16;
 
     static final long MAX_COMPACTION_DEBT_BYTES = 16L << 30;
@@ -46,7 +46,7 @@ final class RocksOptions implements AutoCloseable {
 
     private static final long MAX_FILE_BYTES = 64L << 20;
     private static final int BUFFER_PART_OF_BUDGET = 10;
-    /** The batches that are already under way when the table begins to lag could fill a smaller buffer. */
+    /** With smaller buffers, the batches already in flight when the table starts to lag could fill one. */
     private static final long MIN_BUFFER_BYTES_FOR_BURST = 8L << 20;
     /** Few shards, because a row that is larger than its shard cannot be prefetched. */
     private static final int CACHE_SHARD_BITS = 2;
@@ -57,9 +57,9 @@ final class RocksOptions implements AutoCloseable {
     private static final int BLOCK_BYTES = 8 << 10;
 
     /**
-     * A block ends before a row that would overflow it, unless more than this percentage of it is free. A flush puts
-     * all kinds of row into one file, and by default the last index rows would share their block with a large record.
-     * The summary row lies between them, is part of every flush with a record, and fills the one percent.
+     * A block ends before a row that would overflow it, unless more than this percentage of it is free. A flush puts all kinds of row into
+     * one file, so by default the last index rows would share their block with a large record. The summary row sorts between them and is in
+     * every flush with a record, so the required one percent is always filled.
      */
     private static final int MAX_FREE_PERCENT_OF_BLOCK = 99;
 
@@ -104,7 +104,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTableFormatConfig(files)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setWriteBufferSize(bufferBytes)
-                // Each write reads its key first, which is mostly in no write buffer.
+                // Each write first reads its key, which usually is not in any write buffer.
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(FILTER_SHARE_OF_BUFFER)
                 .setAllowConcurrentMemtableWrite(false)
@@ -142,17 +142,17 @@ final class RocksOptions implements AutoCloseable {
                         DELETION_WINDOW, DELETION_WINDOW / 2, 0.5))));
     }
 
-    /** Kvorum refuses writes from here on. RocksDB's own stalls would hold up reads too, so they begin later. */
+    /** The number of level 0 files at which Kvorum refuses writes. RocksDB's own stalls start later, because they would delay reads too. */
     int maxLevel0Files() {
         return level0Files + LEVEL0_BACKLOG_FILES;
     }
 
-    /** Background batches slow down from here on. */
+    /** The number of level 0 files at which background batches slow down. */
     int laggingLevel0Files() {
         return level0Files + LEVEL0_BACKLOG_FILES / 2;
     }
 
-    /** Likewise, the number of write buffers that wait for their flush. */
+    /** The number of write buffers awaiting a flush at which background batches slow down. */
     int laggingBuffers() {
         return bufferBytes < MIN_BUFFER_BYTES_FOR_BURST ? 1 : WRITE_BUFFERS / 2;
     }
@@ -194,7 +194,7 @@ final class RocksOptions implements AutoCloseable {
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setPinTopLevelIndexAndFilter(true)
-                // Stated, so that a newer RocksDB does not by itself write files that the release before cannot read.
+                // Pinned, so that upgrading RocksDB does not produce files that the previous release cannot read.
                 .setFormatVersion(6);
     }
 

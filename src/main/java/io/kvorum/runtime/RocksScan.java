@@ -15,7 +15,7 @@ final class RocksScan {
     private static final int ANY_NUMBER = 0;
 
     private final Table.RowVisitor visitor;
-    /** All rows before this key have been shown. */
+    /** All rows before this key have been visited. */
     private byte[] position;
 
     private boolean wantsMore = true;
@@ -27,7 +27,10 @@ final class RocksScan {
         this.visitor = visitor;
     }
 
-    /** Returns where to go on, or null. After a failure, another call resumes behind the last row shown. */
+    /**
+     * Scans up to {@code to}, and returns the key to continue from, or null. After a failure, another call resumes after the last visited
+     * row.
+     */
     byte[] until(RocksDB db, byte[] to) throws RocksDBException, IOException {
         while (wantsMore) {
             byte[] marker = iterate(db, to, Table.RowVisitor.MARKERS_PER_REPORT);
@@ -35,8 +38,8 @@ final class RocksScan {
                 break;
             }
             markers += Table.RowVisitor.MARKERS_PER_REPORT;
-            // RocksDB does not promise the key of an iterator that gave up. So it only bounds a second pass, which
-            // skips no row.
+            // RocksDB does not guarantee the key of an iterator that gave up. That key therefore only bounds a second
+            // pass, which skips no row.
             if (Arrays.compareUnsigned(marker, position) <= 0 || Arrays.compareUnsigned(marker, to) >= 0) {
                 iterate(db, to, ANY_NUMBER);
                 break;
@@ -50,12 +53,12 @@ final class RocksScan {
         return wantsMore ? null : position;
     }
 
-    /** The number of deletion markers that it has passed in long runs. */
+    /** The number of deletion markers skipped in long runs. */
     long markers() {
         return markers;
     }
 
-    /** Returns the key at which it gave up after so many markers in a row; null if it did not. */
+    /** Visits rows. Returns the key at which it gave up after {@code maxMarkers} consecutive markers, or null if it did not give up. */
     private byte[] iterate(RocksDB db, byte[] to, int maxMarkers) throws RocksDBException, IOException {
         try (Slice end = new Slice(to);
                 ReadOptions bounded = new ReadOptions()

@@ -38,7 +38,7 @@ import org.rocksdb.WriteBatch;
 final class RocksTable implements Table {
     private static final int CACHE_PART_OF_HEAP = 16;
     private static final int CACHE_PART_OF_BUDGET = 4;
-    /** Asking for the backlog takes RocksDB's central lock, so it is done only after so many bytes. */
+    /** Querying the backlog takes RocksDB's central lock, so it is done only once per this many bytes. */
     private static final int SAMPLE_BYTES = 128 << 10;
 
     /** With less room, opening for writes is not even tried, because each attempt holds up reads. */
@@ -67,15 +67,15 @@ final class RocksTable implements Table {
     private final RocksCompactionPause compactionPause = new RocksCompactionPause();
     private final CountDownLatch closeRequested = new CountDownLatch(1);
 
-    /** Whether the instance refuses writes until it is reopened. Used by the thread that applies. */
+    /** Whether the instance refuses writes until it is reopened. Used by the thread that applies batches. */
     private boolean needsReopening;
-    /** A call into a database that is closed would crash the JVM. */
+    /** Guards against calls into a closed database, which would crash the JVM. */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
 
     private boolean closed;
     private long unsampledBytes;
     private volatile boolean behind;
-    /** Whether {@link #getIfCached} last found no row, as it does for each key of a load. */
+    /** Whether {@link #getIfCached} last found no row, as happens for every key of a bulk load. */
     private volatile boolean lastWasAbsent;
 
     private interface Call<T> {
@@ -223,8 +223,7 @@ final class RocksTable implements Table {
         if (!ERRORS.isFull(failure)) {
             return failure;
         }
-        // RocksDB goes on reading after an exceeded quota, but only a new instance writes again, and that needs the log
-        // replayed.
+        // After exceeding a quota, RocksDB still reads. Writing again needs a new instance and a replay of the log.
         return writable && db != null
                 ? new DiskFullException(
                         "RocksDB cannot write: disk quota exceeded. Increase the quota, then restart the node", e)
@@ -254,7 +253,7 @@ final class RocksTable implements Table {
         return value != null && value.length == 0 ? NOT_CACHED : value;
     }
 
-    /** Probes the filters once, but reports a miss of the cache by an exception, which costs as much as the read. */
+    /** Probes the filters only once, but RocksDB reports a cache miss with an exception, which costs as much as the read. */
     private byte[] getExpectingNone(byte[] key) throws RocksDBException {
         try {
             return db.get(options.cacheOnly, key);
@@ -266,11 +265,11 @@ final class RocksTable implements Table {
         }
     }
 
-    /** Throws no exception for a miss of the cache, but probes the filters twice for a missing row. */
+    /** Avoids the exception on a cache miss, but probes the filters twice for a missing row. */
     private byte[] getExpectingRow(byte[] key) throws RocksDBException {
         Holder<byte[]> value = new Holder<>();
         if (!db.keyMayExist(key, value)) {
-            // It says no after an error too, and damage must not pass for a missing row.
+            // keyMayExist also returns false after an error, and damage must not be mistaken for a missing row.
             return db.get(key);
         }
         return value.getValue() == null ? NOT_CACHED : value.getValue();
@@ -452,7 +451,7 @@ final class RocksTable implements Table {
                 buffers + property("block-cache-usage"));
     }
 
-    /** Ends compactions and waits for other calls; later ones fail. It does not flush. To be called once. */
+    /** Cancels compactions, waits for running calls and closes without flushing. Later calls fail. Call this only once. */
     void close() {
         closeRequested.countDown();
         closing.readLock().lock();

@@ -21,7 +21,7 @@ public final class RocksTables implements Tables, AutoCloseable {
     private final long budgetBytes;
     private final NavigableMap<Long, RocksTable> open = new TreeMap<>();
 
-    /** @param budgetBytes native memory of an open table */
+    /** @param budgetBytes the native memory for each open table */
     public RocksTables(Path directory, long budgetBytes) {
         this.directory = directory;
         this.budgetBytes = budgetBytes;
@@ -43,7 +43,7 @@ public final class RocksTables implements Tables, AutoCloseable {
                 entries(directory).stream().map(file -> file.getFileName().toString()));
     }
 
-    /** What the tables take on the disk. A file that goes meanwhile counts as empty. */
+    /** The tables' size on disk. A file that is deleted meanwhile counts as empty. */
     public long bytes() throws IOException {
         long bytes = 0;
         for (long number : list()) {
@@ -91,7 +91,7 @@ public final class RocksTables implements Tables, AutoCloseable {
         return open.get(number);
     }
 
-    /** JNI hands paths to RocksDB in modified UTF-8, which spells these characters differently than the file system does. */
+    /** Rejects supplementary characters. JNI passes paths in modified UTF-8, which encodes them differently from the file system. */
     private void requireUsablePath() {
         directory
                 .toString()
@@ -110,7 +110,7 @@ public final class RocksTables implements Tables, AutoCloseable {
                 });
     }
 
-    /** RocksDB reports these as plain I/O errors, past which no salvage goes. */
+    /** Reports a missing manifest as damage. RocksDB would report a plain I/O error, which would stop a salvage. */
     private static void requireManifest(Path folder) throws IOException {
         Path current = folder.resolve("CURRENT");
         if (Files.notExists(current)) {

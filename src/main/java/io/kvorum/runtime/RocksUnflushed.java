@@ -25,7 +25,7 @@ final class RocksUnflushed {
     private final long maxBytes;
     private long bytes;
 
-    /** @param maxBytes of heap; beyond it, the buffers are flushed early */
+    /** @param maxBytes the heap limit for deleted keys, above which the buffers are flushed early */
     RocksUnflushed(RocksOptions options, long maxBytes) {
         this.options = options;
         this.maxBytes = maxBytes;

@@ -22,7 +22,7 @@ public final class StoreThread implements Scheduler, Executor, AutoCloseable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Runs the task after those given before. */
+    /** Runs tasks in submission order. */
     @Override
     public void execute(Runnable task) {
         executor.execute(() -> run(task));

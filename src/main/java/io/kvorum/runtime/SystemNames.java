@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Looks names up as every other program on the machine does: by its hosts file, its search list and its name servers. That
- * blocks, so each name has a thread while it is looked up, and one that nobody answers for holds up no other.
+ * Resolves names with the system's resolver, including its hosts file, search list and name servers. Lookups block, so each runs on its own
+ * thread, and one that hangs delays no other.
  */
 public final class SystemNames implements Names {
     private static final int IDLE_SECONDS = 5;
 
     private final Consumer<Runnable> loop;
-    /** Its threads end by themselves. */
+    /** Needs no shutdown, because idle threads exit. */
     private final ThreadPoolExecutor threads;
 
     /**
@@ -41,7 +41,7 @@ public final class SystemNames implements Names {
         try {
             threads.execute(() -> resolve(name, found, failed));
         } catch (OutOfMemoryError e) {
-            // There may be no more threads, in a container for example. An answer must come all the same.
+            // The thread limit may have been reached, as in a container. The caller still needs a callback.
             failed.accept(e);
         }
     }

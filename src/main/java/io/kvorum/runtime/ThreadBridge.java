@@ -51,8 +51,7 @@ public final class ThreadBridge implements Shareable {
     }
 
     /**
-     * Blocks until the answer is there. An unchecked failure is thrown as it is, and any other in a
-     * {@link CompletionException}.
+     * Blocks until the answer arrives. An unchecked failure is rethrown, and any other is wrapped in a {@link CompletionException}.
      *
      * @param discard releases a result that arrives after an interrupt
      * @param interrupted creates the exception for an interrupted thread, which keeps its interrupt status

@@ -5,25 +5,25 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Alarms of which most are called off before they ring, as deadlines are: setting one and calling it off cost a few
- * writes, however many there are. Time is counted in ticks that the owner tells. Used on one thread.
+ * A hashed timing wheel for alarms that are usually cancelled before they fire, such as deadlines. Setting and cancelling take constant
+ * time. The owner supplies the time in ticks. Used on one thread.
  *
  * @see <a href="https://doi.org/10.1145/41457.37504">Varghese and Lauck, Hashed and Hierarchical Timing Wheels, scheme 6</a>
  */
 final class TimerWheel {
     private static final int SLOTS = 1_024;
 
-    /** Rings of alarms; alarms of different rounds share one. */
+    /** Each slot is a circular list, shared by alarms of different revolutions of the wheel. */
     private final Alarm[] slots = new Alarm[SLOTS];
     /** One bit for each slot that may hold an alarm. */
     private final long[] occupied = new long[SLOTS / Long.SIZE];
 
-    /** No alarm of an occupied slot is due before this tick. Without it, an alarm for next hour would wake the owner every round. */
+    /** A lower bound on each occupied slot's due ticks. Without it, a distant alarm would wake the owner on every revolution. */
     private final long[] earliest = new long[SLOTS];
 
     private long now;
 
-    /** @param now the present tick */
+    /** @param now the current tick */
     TimerWheel(long now) {
         this.now = now;
         for (int i = 0; i < SLOTS; i++) {
@@ -44,13 +44,13 @@ final class TimerWheel {
             this.task = task;
         }
 
-        /** Calls the alarm off; harmless when it has rung, or was called off before. */
+        /** Cancels the alarm. Harmless if it has already fired or been cancelled. */
         void cancel() {
             cancelled = true;
             takeOut();
         }
 
-        /** Runs the task, unless it was called off after its time had come. */
+        /** Runs the task, unless the alarm was cancelled after it became due. */
         void ring() {
             if (!cancelled) {
                 task.run();
@@ -65,7 +65,7 @@ final class TimerWheel {
         }
     }
 
-    /** Sets an alarm for a tick; one that is over means the next. */
+    /** Sets an alarm for a tick, or for the next tick if that one has passed. */
     Alarm set(long tick, Runnable task) {
         Alarm alarm = new Alarm(Math.max(tick, now + 1), task);
         int slot = slot(alarm.due);
@@ -83,10 +83,7 @@ final class TimerWheel {
         return (int) (tick & (SLOTS - 1));
     }
 
-    /**
-     * The tick at which to look again, {@link Long#MAX_VALUE} when nothing is set. An alarm may be due then, none is due
-     * before.
-     */
+    /** The earliest tick at which an alarm may be due, or {@link Long#MAX_VALUE} if none is set. */
     long next() {
         long next = Long.MAX_VALUE;
         for (long tick = now + 1; tick <= now + SLOTS && tick < next; ) {
@@ -113,7 +110,7 @@ final class TimerWheel {
         return empty;
     }
 
-    /** Goes on to a tick, and takes out the alarms that are due by then, the earlier ones first; the caller rings them. */
+    /** Advances to a tick, and removes and returns the due alarms, earliest first. The caller runs them. */
     List<Alarm> advance(long tick) {
         List<Alarm> due = new ArrayList<>();
         long last = Math.min(tick, now + SLOTS);

@@ -22,21 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One file that an event loop of io_uring writes over: it hands the bytes to the kernel together with what it sends to
- * sockets, and hears that they are on disk (RWF_DSYNC, pwritev2(2)) as it hears of sockets. With a thread for it each batch
- * wakes that thread and then the loop again.
+ * A file that an io_uring event loop overwrites directly. The loop submits durable writes (RWF_DSYNC, see pwritev2(2)) and receives their
+ * completions together with its socket I/O. With a separate thread, each batch would wake that thread and then the loop again.
  *
- * <p>The file is opened once more, by the kernel and without blocking, when it is first asked for. On the loop, but for
- * {@link #close()}, the one who stops using it.
+ * <p>On first use, the file is opened a second time, through io_uring and without blocking. Used on the loop, except for {@link #close()}.
  */
 final class UringFile implements IoUringIoHandle {
     private static final Logger LOG = LoggerFactory.getLogger(UringFile.class);
 
-    // io_uring_enter(2), openat(2), readv(2) and errno(3): the same on every machine with a native transport.
+    // From io_uring_enter(2), openat(2), readv(2) and errno(3); the same on all platforms with a native transport.
     private static final byte OPENAT = 18;
     private static final byte CLOSE = 19;
     private static final byte WRITE = 23;
-    /** By a thread of the kernel in any case: some file systems would have the loop wait for the disk. */
+    /** Forces the use of a kernel thread, because some file systems would otherwise block the loop on the disk. */
     private static final byte IOSQE_ASYNC = 1 << 4;
 
     private static final byte NONE = 0;
@@ -45,15 +43,15 @@ final class UringFile implements IoUringIoHandle {
     private static final int RWF_DSYNC = 2;
 
     /**
-     * EPERM, EINTR, EAGAIN, ENOMEM, EINVAL, ENOSPC, EOPNOTSUPP, EDQUOT, ECANCELED: the kernel or the file system does not do
-     * that, or not now. Whatever was written then is written once more by a call that tells a full disk from a bad one.
+     * Errors that mean the write is unsupported or currently impossible. They are EPERM, EINTR, EAGAIN, ENOMEM, EINVAL, ENOSPC, EOPNOTSUPP,
+     * EDQUOT and ECANCELED. The write is then repeated by a blocking call, which distinguishes a full disk from a failed one.
      */
     private static final Set<Integer> REFUSALS = Set.of(1, 4, 11, 12, 22, 28, 95, 122, 125);
 
-    /** What a registration that is over answers. */
+    /** The result of submitting to a registration that has ended. */
     private static final long NOT_TAKEN = 0;
 
-    /** How Java's own calls spell paths. */
+    /** The charset in which Java encodes paths. */
     private static final Charset NAMES = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
     private final IoEventLoop loop;
@@ -61,7 +59,7 @@ final class UringFile implements IoUringIoHandle {
     private final Path path;
     private State state = State.NEW;
     private IoRegistration registration;
-    /** What the kernel reads: the path, and then what is written. */
+    /** The buffer that the kernel reads: first the path, and later the data to write. */
     private ByteBuffer memory;
 
     private int descriptor = -1;
@@ -73,15 +71,15 @@ final class UringFile implements IoUringIoHandle {
         OPENING,
         READY,
         WRITING,
-        /** It does not work here. */
+        /** Using io_uring for this file has failed. */
         REFUSED,
         CLOSED
     }
 
     /**
-     * Opens nothing yet.
+     * Creates the handle without opening the file.
      *
-     * @param owner runs what an overwrite tells, on the same loop
+     * @param owner runs the callbacks of an overwrite, on the same loop
      */
     UringFile(IoEventLoop loop, Consumer<Runnable> owner, Path path) {
         this.loop = loop;
@@ -89,7 +87,7 @@ final class UringFile implements IoUringIoHandle {
         this.path = path;
     }
 
-    /** Whether it can be written over now; the first time it is not open yet. */
+    /** Whether the file can be overwritten now. The first call starts opening it, and returns false. */
     boolean isReady() {
         if (state == State.NEW) {
             state = State.OPENING;
@@ -117,7 +115,7 @@ final class UringFile implements IoUringIoHandle {
         }
     }
 
-    /** @throws RuntimeException when the loop or the kernel takes no more; nothing was begun then */
+    /** @throws RuntimeException if the loop or the kernel rejects the operation, in which case nothing was started */
     @SuppressWarnings("deprecation") // The only constructor that each Netty 4.2 has, and an application brings its own.
     private void submit(byte operation, byte how, int fd, long offset, int length, int flags) {
         long address = operation == CLOSE ? 0 : Buffer.memoryAddress(memory);
@@ -128,7 +126,7 @@ final class UringFile implements IoUringIoHandle {
         }
     }
 
-    /** As {@link DiskFile#overwrite}; only while it is ready. */
+    /** Implements {@link DiskFile#overwrite}. The file must be ready. */
     void overwrite(long offset, byte[] bytes, Overwriting overwriting) {
         Invariant.check(state == State.READY, "a file that is ready", state);
         state = State.WRITING;
@@ -194,7 +192,7 @@ final class UringFile implements IoUringIoHandle {
         LOG.warn("Not using io_uring for {} because {}. Falling back to blocking I/O", path.getFileName(), why);
     }
 
-    /** Gives the file up, when what is under way is over. Callable from any thread, also by the loop when it ends. */
+    /** Closes the file once the pending operation has completed. Callable from any thread; the loop also calls it on shutdown. */
     @Override
     public void close() {
         if (loop.inEventLoop()) {

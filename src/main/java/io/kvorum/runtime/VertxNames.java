@@ -6,7 +6,7 @@ import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Asks Vert.x for names that the system does not know: the application that made it may have told it some. */
+/** Falls back to Vert.x for names that the system cannot resolve, because the application may have configured hosts there. */
 public final class VertxNames implements Names {
     private final Names system;
     private final VertxInternal vertx;

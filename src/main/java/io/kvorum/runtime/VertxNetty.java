@@ -43,7 +43,7 @@ public final class VertxNetty {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes, offset, length));
     }
 
-    /** The same for several arrays in a row. */
+    /** A buffer that concatenates several arrays without copying them. */
     public static Buffer wrap(List<byte[]> parts) {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(parts.toArray(byte[][]::new)));
     }

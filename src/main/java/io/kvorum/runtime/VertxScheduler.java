@@ -7,8 +7,8 @@ import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tasks on one context, all behind a single Vert.x timer: nearly every request sets a deadline and calls it off, and two
- * calls to Vert.x for each would be a good part of its cost. To be called on that context.
+ * Schedules tasks on one context with a single Vert.x timer. Nearly every request sets and cancels a deadline, and two calls to Vert.x
+ * would add noticeably to its cost. Must be called on that context.
  */
 public final class VertxScheduler implements Scheduler {
     private static final long NONE = Long.MAX_VALUE;
@@ -55,7 +55,7 @@ public final class VertxScheduler implements Scheduler {
             return () -> cancelled[0] = true;
         }
         long now = millis();
-        // The present millisecond has begun already, so one more, or the task might run too early.
+        // Add one, because part of the current millisecond has passed and the task must not run early.
         long due = now + delayMillis + 1;
         TimerWheel.Alarm alarm = wheel.set(due, task);
         if (due < firesAt) {
@@ -75,7 +75,7 @@ public final class VertxScheduler implements Scheduler {
     private void fired() {
         firesAt = NONE;
         long now = millis();
-        // Each in a turn of its own: what one of them throws is its own affair.
+        // Each task runs as a separate event, so that an exception in one does not affect the others.
         wheel.advance(now).forEach(alarm -> soon(alarm::ring));
         long next = wheel.next();
         if (next != NONE) {

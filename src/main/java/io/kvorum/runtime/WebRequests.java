@@ -16,27 +16,27 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /**
- * Requests by Vert.x Web Client, for calls that are on no hot path. The caller opens the connection: it checks who is at the other end
- * before anything is sent, and so knows whether a failed request may have arrived.
+ * Sends requests with Vert.x Web Client, for calls off the hot path. The caller opens the connection, so it can check the peer before
+ * anything is sent, and knows whether a failed request may have arrived.
  *
- * <p>Replication and key operations use the core client instead. Their bodies are already encoded and they follow no
- * redirects, so Web Client's copying and interceptors would only add latency. Both clients share connections.
+ * <p>Replication and key operations use the core client instead. Their bodies are already encoded and they follow no redirects, so Web
+ * Client's copying and interceptors would only add latency. Both clients share connections.
  */
 public final class WebRequests {
-    /** A redirect would take a token or a signature to somebody whom nobody has checked. */
+    /** Redirects are off, because they would send a token or signature to an unverified host. */
     private static final WebClientOptions OPTIONS =
             new WebClientOptions().setFollowRedirects(false).setUserAgentEnabled(false);
 
     private WebRequests() {}
 
     /**
-     * Sends one request, once.
+     * Sends one request, without retries.
      *
-     * @param client whose connections are used
-     * @param connect yields a request of that client of which nothing is sent yet; when it fails, nothing will be
+     * @param client the client whose connections are used
+     * @param connect yields an unsent request of that client; if it fails, nothing is sent
      * @param body null for none
-     * @param maxBytes a longer answer is a failure
-     * @return the whole answer, whatever its status; its body is never null
+     * @param maxBytes the limit on the response body, above which the call fails
+     * @return the complete response, whatever its status; its body is never null
      */
     public static Future<HttpResponse<Buffer>> send(
             HttpClient client,
@@ -46,11 +46,11 @@ public final class WebRequests {
             int maxBytes) {
         WebClient web = WebClient.wrap(client, OPTIONS).addInterceptor(call -> {
             if (call.phase() == ClientPhase.CREATE_REQUEST) {
-                // Web Client has put in the host as the server. Which address that name leads to is up to the caller.
+                // Web Client has set the server to the host name, but the caller decides which address to use.
                 connect.apply(call.requestOptions().setServer(options.getServer()))
                         .onComplete(
                                 request -> {
-                                    // Web Client would go on reading an answer that is too long.
+                                    // Web Client would keep reading an oversized response.
                                     call.future().onFailure(failure -> request.reset());
                                     call.sendRequest(request);
                                 },
@@ -62,7 +62,7 @@ public final class WebRequests {
         return web.request(options).as(() -> new LimitedBody(maxBytes)).sendBuffer(body);
     }
 
-    /** Web Client's own codecs take a body of any length. */
+    /** Collects a body up to a size limit, which Web Client's own codecs lack. */
     private static final class LimitedBody implements BodyStream<Buffer> {
         private final int maxBytes;
         private final Buffer bytes = Buffer.buffer();
