@@ -11,7 +11,7 @@ package io.kvorum.config;
  */
 public record AccessConfig(
         String accountsFile, String clusterSecretFile, boolean required, boolean refuseOpen, boolean bus) {
-    /** What to tell the operator of a node that lets everybody in. */
+    /** Advice for the operator of a node without authentication. */
     public static final String HOW_TO_CLOSE =
             "To require authentication, run \"kvorum token create admin --all --file accounts.json\", then add \"--set"
                     + " access.accountsFile=accounts.json\" to \"kvorum server\".";

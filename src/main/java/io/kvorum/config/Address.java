@@ -6,21 +6,21 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A host and a port, written {@code host:port}. Never looked up here: the host is a name or a literal.
+ * A host and a port, written {@code host:port}. This class never resolves names.
  *
  * @param host a name, an IPv4 literal, or an IPv6 literal without brackets
- * @param port 0..65535; 0 asks for any free port and is only good for binding
+ * @param port 0..65535; 0 means any free port, and is valid only for binding
  */
 public record Address(String host, int port) {
-    /** What a host may look like; the numbers inside literals are checked in code. A name may be complete: with a final dot. */
+    /** The syntax of a host; a fully qualified name may end with a dot. The numbers in IP literals are checked separately. */
     static final String HOST_PATTERN = "[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9.])?";
 
     private static final String SCHEME = "http://";
 
-    /** What an address may look like. */
+    /** The syntax of an address. */
     static final String PATTERN = "^(" + SCHEME + ")?(\\[[0-9A-Fa-f:.]{2,45}\\]|" + HOST_PATTERN + ")?:[0-9]{1,5}/?$";
 
-    /** What reaches this machine itself, whatever it is called. */
+    /** The IPv4 loopback address. */
     public static final String LOOPBACK = "127.0.0.1";
 
     private static final Pattern NAME = Pattern.compile(HOST_PATTERN);
@@ -86,19 +86,19 @@ public record Address(String host, int port) {
                 : NAME.matcher(host).matches() && !host.contains("..");
     }
 
-    /** Whether the host is this machine itself, judged by its text alone. */
+    /** Whether the host is a loopback address or {@code localhost}. Names are not resolved. */
     public static boolean isLoopback(String host) {
         return host.equalsIgnoreCase("localhost")
                 || (host.startsWith("127.") && isIpv4(host))
                 || (isIpv6(host) && ipv6(host).isLoopbackAddress());
     }
 
-    /** Whether the host means every interface, which can be bound but not called. */
+    /** Whether the host means all interfaces, which a server can bind to but a client cannot connect to. */
     public static boolean isWildcard(String host) {
         return host.equals("0.0.0.0") || (isIpv6(host) && ipv6(host).isAnyLocalAddress());
     }
 
-    /** Whether both surely name the same socket; names are not resolved, so false proves nothing. */
+    /** Whether both certainly name the same socket. Names are not resolved, so false proves nothing. */
     public boolean sameAs(Address other) {
         return port == other.port && canonical(host).equals(canonical(other.host));
     }
@@ -127,7 +127,7 @@ public record Address(String host, int port) {
         return host.contains(":") && IPV6.matcher(host).matches() && ipv6(host) != null;
     }
 
-    /** The literal's value, null when it is malformed. Brackets promise a literal, so no name service is asked. */
+    /** Parses an IPv6 literal; returns null if it is malformed. The brackets prevent a DNS lookup. */
     private static InetAddress ipv6(String host) {
         try {
             return InetAddress.getByName("[" + host + "]");

@@ -4,10 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/**
- * An address that can be called, in its normal form, or null for none, which the environment and flags write as nothing
- * at all.
- */
+/** An optional address to connect to, in normalized form. An empty variable or flag means null. */
 final class AddressType extends ConfigType<String> {
     static final String RANGE = "host:port (port 1..65535, host not a wildcard)";
 
@@ -45,7 +42,7 @@ final class AddressType extends ConfigType<String> {
         return address == null ? null : address.toString();
     }
 
-    /** Reads an address; complains at this suffix and yields null when it is malformed or nobody could call it. */
+    /** Parses an address. If it is malformed or cannot be connected to, reports an error at this suffix and returns null. */
     static Address callable(String suffix, String text, Complaint complaint) {
         try {
             Address address = Address.parse(text);

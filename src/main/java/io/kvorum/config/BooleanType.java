@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/** Yes or no; as text, in any letter case. */
+/** A boolean. As text, it is case-insensitive. */
 final class BooleanType extends ConfigType<Boolean> {
     @Override
     Boolean fromJson(JsonNode json, Complaint complaint) {
@@ -28,7 +28,7 @@ final class BooleanType extends ConfigType<Boolean> {
 
     @Override
     void check(Boolean value, Complaint complaint) {
-        // Both are good.
+        // Both values are valid.
     }
 
     @Override

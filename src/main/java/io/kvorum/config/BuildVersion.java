@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The version of this build, written into the jar when it was made. */
+/** The version of this build, as recorded in the jar. */
 public final class BuildVersion {
     private static final String FILE = "/io/kvorum/build.properties";
 

@@ -47,7 +47,7 @@ final class ChoiceType<E extends Enum<E>> extends ConfigType<E> {
 
     @Override
     void check(E value, Complaint complaint) {
-        // Every constant is good.
+        // Every constant is valid.
     }
 
     @Override

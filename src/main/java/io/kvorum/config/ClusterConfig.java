@@ -70,17 +70,17 @@ public record ClusterConfig(
         peers = List.copyOf(peers);
     }
 
-    /** With a majority of the peers as founders. */
+    /** Creates a configuration in which a majority of the peers can found the cluster. */
     public ClusterConfig(String name, List<Member> peers, int vnodes, String join, Long maxLevel) {
         this(name, peers, vnodes, join, maxLevel, FOUNDERS.defaultValue());
     }
 
-    /** With nothing that holds the cluster back. */
+    /** Creates a configuration without a maximum level. */
     public ClusterConfig(String name, List<Member> peers, int vnodes, String join) {
         this(name, peers, vnodes, join, null);
     }
 
-    /** The peers without this node itself; all of them while its own id or address is not known for sure. */
+    /** The peers other than this node. If its own id or address is invalid, none is removed. */
     static List<Member> others(Settings settings) {
         return settings.get(PEERS).stream()
                 .filter(peer -> !settings.holds(NodeConfig.ID, peer.id())

@@ -3,13 +3,12 @@ package io.kvorum.config;
 import java.util.Objects;
 
 /**
- * One thing wrong with the configuration.
+ * One error in the configuration.
  *
- * @param path dotted path of the setting, for example {@code cluster.peers[1].address}; empty when the whole source is
- *     unusable
- * @param source where it was said: file with line and column, environment variable, flag or default
- * @param found what was there
- * @param expected what would have been right; a hint or a reason may follow after a semicolon
+ * @param path the setting's dotted path, such as {@code cluster.peers[1].address}; empty if the whole source is unusable
+ * @param source where the value was set: a file with line and column, an environment variable, a flag or the default
+ * @param found the offending value
+ * @param expected what would be valid, optionally followed by a semicolon and a hint or reason
  */
 public record ConfigError(String path, String source, String found, String expected) {
     static final String MISSING = "nothing";
@@ -23,7 +22,7 @@ public record ConfigError(String path, String source, String found, String expec
     static final String DEFAULT_SOURCE = "default";
     static final String CODE_SOURCE = "code";
 
-    /** Starts a {@code found} that names a faulty part of the value, where "must be" would speak of the whole. */
+    /** Starts a {@code found} that describes only part of the value, for which the usual "must be" wording would mislead. */
     static final String HAS = "has ";
 
     /** The {@code found} of a value that could mean two things. */
@@ -38,7 +37,7 @@ public record ConfigError(String path, String source, String found, String expec
         Objects.requireNonNull(expected, "expected");
     }
 
-    /** One line, the source first, as compilers do and editors understand. */
+    /** Formats the error on one line with the source first, like a compiler error, so that editors can link to it. */
     @Override
     public String toString() {
         if (found.equals(TOO_MANY) || source.equals(DEFAULT_SOURCE)) {

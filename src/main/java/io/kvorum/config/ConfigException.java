@@ -3,7 +3,7 @@ package io.kvorum.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The configuration is not usable; carries every error that was found, not just the first. */
+/** The configuration is invalid. Carries all errors that were found. */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -24,7 +24,7 @@ public final class ConfigException extends RuntimeException {
         return errors.stream().map(e -> "\n  " + e).collect(Collectors.joining("", head, ""));
     }
 
-    /** Every error, in the order of the layers and within a layer as written; unmodifiable. */
+    /** An unmodifiable list of the errors, ordered by layer and then as written. */
     public List<ConfigError> errors() {
         return errors == null ? List.of() : errors;
     }

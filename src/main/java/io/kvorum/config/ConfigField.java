@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * One setting: where it stands, what it may be, what it is when nobody says, and what it does. Immutable.
+ * The definition of one setting: its path, type, default and description. Immutable.
  *
- * @param <T> type of the value in code
+ * @param <T> the value's type in code
  */
 public final class ConfigField<T> {
     private final String path;
@@ -40,13 +40,13 @@ public final class ConfigField<T> {
     /**
      * A setting without a unit.
      *
-     * @param description one or two sentences: what it does and what to mind
+     * @param description one or two sentences on its effect and any caveats
      */
     static <T> ConfigField<T> of(String path, ConfigType<T> type, T defaultValue, String description) {
         return new ConfigField<>(path, type, defaultValue, "", "", "", Objects.requireNonNull(description));
     }
 
-    /** An integer between two bounds, both included. */
+    /** An integer setting with inclusive bounds. */
     static ConfigField<Long> integer(
             String path, Unit unit, long defaultValue, long min, long max, String description) {
         return new ConfigField<>(
@@ -68,7 +68,7 @@ public final class ConfigField<T> {
         return path;
     }
 
-    /** Name of the section, empty when the setting stands at the top. */
+    /** The section's name; empty for a top-level setting. */
     public String section() {
         return path.substring(0, Math.max(0, path.indexOf('.')));
     }
@@ -107,12 +107,12 @@ public final class ConfigField<T> {
         return json == null ? "none" : json.toString();
     }
 
-    /** The good values in words, for example {@code 1..60000}. */
+    /** The valid values in words, for example {@code 1..60000}. */
     public String range() {
         return type.range();
     }
 
-    /** What it does and what to mind. */
+    /** The setting's effect and any caveats. */
     public String description() {
         return description;
     }

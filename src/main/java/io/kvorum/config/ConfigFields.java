@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The one table of settings, in the order of the file. Each stands beside its record. */
+/** The list of all settings, in file order. Each is defined in the record of its section. */
 public final class ConfigFields {
     private static final List<ConfigField<?>> ALL = List.of(
             NodeConfig.ID,
@@ -105,17 +105,16 @@ public final class ConfigFields {
         return Optional.ofNullable(BY_ENV.get(variable));
     }
 
-    /** The settings of a section; those at the top when it is empty. */
+    /** The settings of a section, or the top-level settings for an empty name. */
     static List<ConfigField<?>> inSection(String section) {
         return BY_SECTION.getOrDefault(section, List.of());
     }
 
-    /** Whether there is such a section. */
     static boolean isSection(String name) {
         return !name.isEmpty() && !inSection(name).isEmpty();
     }
 
-    /** What could have stood where an unknown name was found, and what was probably meant. */
+    /** Lists the valid names in a section, and suggests the likeliest one for an unknown name. */
     static String expectedInstead(String section, String name) {
         TreeSet<String> names = new TreeSet<>();
         for (ConfigField<?> field : ALL) {
@@ -129,13 +128,13 @@ public final class ConfigFields {
         return "one of " + String.join(", ", names) + (near.isEmpty() ? elsewhere(name) : near);
     }
 
-    /** What was probably meant by an unknown dotted path. */
+    /** Suggests a correction for an unknown dotted path. */
     static String suggestPath(String path) {
         String near = Suggestion.of(path, ALL.stream().map(ConfigField::path).toList());
         return near.isEmpty() ? elsewhere(path.substring(path.lastIndexOf('.') + 1)) : near;
     }
 
-    /** What was probably meant by an unknown name that may be a section's. */
+    /** Suggests a section or a path for an unknown name. */
     static String suggestSectionOrPath(String name) {
         String near = Suggestion.of(
                 name,
@@ -146,7 +145,7 @@ public final class ConfigFields {
         return near.isEmpty() ? suggestPath(name) : near;
     }
 
-    /** What was probably meant by an unknown environment variable: first a setting whose section was left out. */
+    /** Suggests a correction for an unknown environment variable, preferring a setting whose section was omitted. */
     static String suggestEnv(String variable) {
         String name = variable.substring(ConfigLoader.ENV_PREFIX.length());
         return ALL.stream()
@@ -158,7 +157,7 @@ public final class ConfigFields {
                         variable, ALL.stream().map(ConfigField::env).toList()));
     }
 
-    /** A setting of that very name in another section. */
+    /** Suggests a setting with the same name in another section. */
     private static String elsewhere(String name) {
         return ALL.stream()
                 .filter(field -> field.name().equalsIgnoreCase(name))

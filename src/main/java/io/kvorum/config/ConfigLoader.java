@@ -22,14 +22,14 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Layers defaults, a JSON file, the environment and flags, each overriding the ones before, and reports every error of
- * every layer at once, up to about a hundred.
+ * Loads the configuration from defaults, a JSON file, the environment and flags, each overriding the previous layers. Errors from all
+ * layers are reported together, up to about a hundred.
  */
 public final class ConfigLoader {
-    /** What every environment variable of a setting begins with. */
+    /** The prefix of the environment variables that hold settings. */
     static final String ENV_PREFIX = "KVORUM_";
 
-    /** Variables of the command line, which are no settings of a node. */
+    /** Variables that belong to the command-line client, and are not node settings. */
     private static final Set<String> FOREIGN_VARIABLES = Stream.of(
                     "SERVER",
                     "CONF",
@@ -51,7 +51,7 @@ public final class ConfigLoader {
     private static final String CODE = ConfigError.CODE_SOURCE;
     private static final long MAX_FILE_BYTES = 1024 * 1024;
 
-    /** Nobody reads more; what is left after so many is not looked at. */
+    /** Loading stops after this many errors, because nobody would read more. */
     static final int MAX_ERRORS = 100;
 
     private final Settings settings;
@@ -64,14 +64,14 @@ public final class ConfigLoader {
     }
 
     /**
-     * Layers all that a process is started with. Blocks while it reads the file.
+     * Loads the configuration of a process. Blocks while reading the file.
      *
-     * @param file the JSON file, empty for none
-     * @param environment all variables; those that do not begin with {@code KVORUM_} are ignored, and so are those
-     *     of the command line, such as {@code KVORUM_SERVER} and {@code KVORUM_TOKEN}, those that Kubernetes makes for a service,
-     *     and empty ones, unless empty text is a value of their setting
-     * @param flags text by dotted path, for example {@code quorum.w} to {@code 2}
-     * @throws ConfigException when anything is wrong in any layer; it carries all errors
+     * @param file the JSON file, or empty for none
+     * @param environment all variables, of which only those beginning with {@code KVORUM_} are read. The client's own, such as
+     *     {@code KVORUM_SERVER} and {@code KVORUM_TOKEN}, and Kubernetes service links are ignored. So are empty variables, unless their
+     *     setting accepts empty text
+     * @param flags values by dotted path, for example {@code 2} for {@code quorum.w}
+     * @throws ConfigException with all errors, if any layer is invalid
      */
     public static KvorumConfig load(Optional<Path> file, Map<String, String> environment, Map<String, String> flags) {
         return logFileWarnings(loadLayers(file, environment, flags));
@@ -90,7 +90,7 @@ public final class ConfigLoader {
         return new LoadedConfig(finish(), overridden, warnings);
     }
 
-    /** For callers that get only the configuration, which no longer shows how it was spelled. */
+    /** Logs the warnings about the file's notation, for callers that receive only the parsed configuration. */
     private static KvorumConfig logFileWarnings(LoadedConfig loaded) {
         loaded.fileWarnings()
                 .forEach(warning -> LoggerFactory.getLogger(ConfigLoader.class).warn(warning));
@@ -111,7 +111,7 @@ public final class ConfigLoader {
     /**
      * The defaults with the overrides in this text, which may have comments and trailing commas like a file.
      *
-     * @throws ConfigException when the text is no JSON or breaks a rule; it carries all errors
+     * @throws ConfigException with all errors, if the text is not JSON or breaks a rule
      */
     public static KvorumConfig fromJson(String overrides) {
         Libraries.requireForNode();
@@ -171,7 +171,7 @@ public final class ConfigLoader {
         return this;
     }
 
-    /** The object mapper is slow to load, so it gets only values of other types than JSON's own, such as a set. */
+    /** Encodes a value. The object mapper is slow to load, so it is used only for non-JSON types, such as sets. */
     private static byte[] encode(Object value) {
         try {
             return new JacksonCodec().toBuffer(value).getBytes();
@@ -226,7 +226,7 @@ public final class ConfigLoader {
         }
     }
 
-    /** Text follows the rules of variables, because a properties file has no other way to say "none" than to leave it empty. */
+    /** Sets a value. Text is parsed like a variable, because a properties file can express "none" only as an empty value. */
     private <T> void setValue(ConfigField<T> field, Object value, String source) {
         if (value instanceof String text) {
             setText(field, text, source);
@@ -245,7 +245,7 @@ public final class ConfigLoader {
         spoil(ConfigFields.all(), path -> name);
     }
 
-    /** What a source meant to say about these settings is unknown, so no rule may judge them. */
+    /** Marks settings as invalid because their source is unreadable, so that no rule reports follow-up errors. */
     private void spoil(List<ConfigField<?>> fields, Settings.Source source) {
         fields.forEach(field -> settings.putBad(field, source));
     }
@@ -310,7 +310,7 @@ public final class ConfigLoader {
             String source = "environment variable " + JsonDocument.printable(name);
             Optional<ConfigField<?>> known = ConfigFields.findByEnv(name);
             if (text.isEmpty() && !known.map(field -> field.type().canBeEmpty()).orElse(false)) {
-                // Compose files pass on what nobody set as empty text.
+                // Compose files pass unset variables as empty text.
                 continue;
             }
             known.ifPresentOrElse(field -> setText(field, text, source), () -> unknownVariable(name, source));

@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/** The rules that hold between settings; what holds for one alone stands in its type. */
+/** The rules that relate several settings. The rules for a single setting are in its type. */
 final class ConfigRules {
-    /**
-     * @param needs settings without which the rule cannot be judged
-     */
+    /** @param needs the settings that must be valid for the rule to be checked */
     private record Rule(BiConsumer<Settings, List<ConfigError>> check, List<ConfigField<?>> needs) {}
 
     private static final List<Rule> RULES = List.of(
@@ -71,7 +69,7 @@ final class ConfigRules {
         }
     }
 
-    /** Adds an error for each rule between settings that is broken; rules that need a bad setting keep silent. */
+    /** Adds an error for each broken rule. Rules that depend on an invalid setting are skipped. */
     static void checkTogether(Settings settings, List<ConfigError> errors) {
         for (Rule rule : RULES) {
             if (rule.needs().stream().allMatch(settings::isGood)) {
@@ -104,7 +102,7 @@ final class ConfigRules {
                 List.of(field, base));
     }
 
-    /** The one must be set once the other is not as by default. */
+    /** Requires {@code field} whenever {@code other} differs from its default. */
     private static Rule neededWith(ConfigField<String> field, ConfigField<?> other) {
         return new Rule(
                 (settings, errors) -> {

@@ -8,28 +8,28 @@ import io.vertx.core.json.JsonObject;
 abstract class ConfigType<T> {
     private static final int MAX_SHOWN = 80;
 
-    /** Takes what is wrong with one value. */
+    /** Collects the errors in one value. */
     interface Complaint {
         /**
-         * Notes one fault.
+         * Reports one error.
          *
-         * @param suffix path below the setting, for example {@code [1].address}; mostly empty
+         * @param suffix the path within the setting, such as {@code [1].address}; usually empty
          */
         void add(String suffix, String found, String expected);
     }
 
-    /** Reads a value of the file; the result counts only when nothing was complained about. */
+    /** Parses a value from the file. The result is valid only if no error was reported. */
     abstract T fromJson(JsonNode json, Complaint complaint);
 
-    /** Reads a value of the environment or a flag; the result counts only when nothing was complained about. */
+    /** Parses a value from a variable or flag. The result is valid only if no error was reported. */
     abstract T fromText(String text, Complaint complaint);
 
-    /** Whether empty text is a value too. */
+    /** Whether empty text is a valid value. */
     boolean canBeEmpty() {
         return false;
     }
 
-    /** Complains when the value breaks the setting's own rule. */
+    /** Reports an error if the value breaks the setting's own rule. */
     abstract void check(T value, Complaint complaint);
 
     /** The value as the file would hold it. */
@@ -38,13 +38,13 @@ abstract class ConfigType<T> {
     /** The kind of value, for example {@code integer}. */
     abstract String name();
 
-    /** Which values of that kind are good, for example {@code 1..1024}. */
+    /** The valid values, for example {@code 1..1024}. */
     abstract String range();
 
-    /** The rule in the terms of JSON Schema, as far as those reach. */
+    /** The rule as JSON Schema, as far as that can express it. */
     abstract JsonObject schema();
 
-    /** What to say when a value of another kind was found. */
+    /** Describes the expected value, for an error about the wrong type. */
     abstract String expected();
 
     static String show(JsonNode json) {

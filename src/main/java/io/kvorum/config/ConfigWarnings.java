@@ -4,9 +4,9 @@ import io.kvorum.storage.FsyncPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is legal but risky: each a sentence that says what may happen and how to avoid it. */
+/** Finds settings that are valid but risky. Each warning says what may happen and how to avoid it. */
 final class ConfigWarnings {
-    /** So long clients and nodes keep a connection that nobody uses. */
+    /** How long clients and nodes keep an idle connection. */
     private static final int POOLED_MILLIS = 20_000;
 
     private ConfigWarnings() {}
@@ -74,7 +74,7 @@ final class ConfigWarnings {
                     + " from the configuration.");
         }
         int members = cluster.peers().size() + 1;
-        // Who joins learns the members later, so nothing can be said yet.
+        // A joining node learns the members only later.
         if (members < quorum.n() && cluster.join() == null) {
             String reach = Math.max(quorum.w(), quorum.r()) > members
                     ? "requests with a quorum greater than " + members + " will fail until more nodes join."

@@ -69,7 +69,7 @@ public final class DeploymentConfig {
         return ConfigLoader.fromEntries(settings, hasSection ? "" : hint);
     }
 
-    /** The values that are not foreign. */
+    /** The flattened values, without unrelated variables and system properties. */
     private List<Entry> entries(JsonObject config) {
         List<Entry> all = new ArrayList<>();
         flatten("", config, all);
@@ -78,10 +78,10 @@ public final class DeploymentConfig {
     }
 
     /**
-     * System properties make no section: {@code -Dkvorum.http.port} overrides one setting, and must not hide those of a file
-     * that has none. They arrive as dotted keys, unless their store is hierarchical.
+     * Whether the node's settings have their own section. System properties do not count: {@code -Dkvorum.http.port} overrides one setting,
+     * and must not hide the settings of a file without a section. Properties arrive as dotted keys, unless their store is hierarchical.
      *
-     * @throws ConfigException if the object may have come from either a file or such a store, and that matters
+     * @throws ConfigException if the section could come from either a file or such a store, and that changes the result
      */
     private boolean hasSection(JsonObject config, List<Entry> all) {
         if (all.stream().anyMatch(entry -> isInSection(entry) && !properties.contains(entry.key()))) {

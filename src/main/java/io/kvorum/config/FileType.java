@@ -3,7 +3,7 @@ package io.kvorum.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonObject;
 
-/** The path of a file that may hold a secret. What is no path is not repeated in the error: it may be the secret itself. */
+/** The path of a file that may hold a secret. Errors omit an invalid value, because it may be the secret itself. */
 final class FileType extends ConfigType<String> {
     private static final TextType PATH = new TextType(
             "a file path", "^[^\\x00\\r\\n]{1,4096}$", text -> NodeConfig.isPath(text) && !text.contains("-----BEGIN"));

@@ -102,7 +102,7 @@ public record HttpConfig(
         origins = List.copyOf(origins);
     }
 
-    /** With the console. */
+    /** Creates a configuration with the web console enabled. */
     public HttpConfig(
             String host,
             int port,
@@ -114,7 +114,7 @@ public record HttpConfig(
         this(host, port, advertised, idleTimeoutMs, transport, hosts, origins, true);
     }
 
-    /** Under any name, and for no foreign page. */
+    /** Creates a configuration that allows any host name and no cross-origin requests. */
     public HttpConfig(String host, int port, String advertised, long idleTimeoutMs, SocketTransport transport) {
         this(host, port, advertised, idleTimeoutMs, transport, List.of(), List.of());
     }
@@ -125,21 +125,21 @@ public record HttpConfig(
     }
 
     /**
-     * The address to tell others, {@code host:port}.
+     * The advertised address, as {@code host:port}.
      *
-     * @param boundPort the port that the server got, which differs from {@link #port()} when that is 0
+     * @param boundPort the port that the server is bound to, which differs from {@link #port()} when that is 0
      */
     public String advertisedAddress(int boundPort) {
         if (advertised != null) {
             return advertised;
         }
-        // The member list needs one of each node; nobody will call a node without a port, for it is alone.
+        // The member list needs an address for every node. A node without a port is alone, so nobody will use it.
         int told = boundPort == NO_PORT ? DEFAULT_PORT : boundPort;
-        // Only this one: localhost need not lead to ::1, and never leads to 127.0.0.2.
+        // Only 127.0.0.1 becomes localhost, which need not resolve to ::1 and never resolves to 127.0.0.2.
         return new Address(host.equals(Address.LOOPBACK) ? "localhost" : host, told).toString();
     }
 
-    /** The address to tell others when the server got the port it asked for. */
+    /** The advertised address, assuming that the server is bound to the configured port. */
     public String advertisedAddress() {
         return advertisedAddress(port);
     }
@@ -149,7 +149,7 @@ public record HttpConfig(
         return port != NO_PORT;
     }
 
-    /** Whether the address surely is that of the node with these settings, where it listens or what it tells others. */
+    /** Whether the address is certainly this node's listening or advertised address. */
     static boolean isOwn(Address address, Settings settings) {
         if (!settings.isGood(HOST) || !settings.isGood(PORT) || !settings.isGood(ADVERTISED)) {
             return false;
@@ -160,7 +160,7 @@ public record HttpConfig(
                 || (told != null && address.sameAs(Address.parse(told)));
     }
 
-    /** Leaves the advertised address open when nobody set it: the port may not be known before the server is bound. */
+    /** Leaves the advertised address null by default, because the port may be unknown until the server is bound. */
     static void derive(Settings settings) {
         settings.putDefault(ADVERTISED, null);
     }

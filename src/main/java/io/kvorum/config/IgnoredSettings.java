@@ -103,7 +103,7 @@ public final class IgnoredSettings {
         return find(RULES, config);
     }
 
-    /** A sentence for the settings that only {@code kvorum server} applies. They add to {@link KvorumConfig#warnings}. */
+    /** Warnings about settings that only {@code kvorum server} applies, in addition to {@link KvorumConfig#warnings}. */
     public static List<String> whenEmbedded(KvorumConfig config) {
         return find(EMBEDDED_RULES, config);
     }

@@ -5,9 +5,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.OptionalLong;
 
-/** A whole number between two bounds, both included. As text, it may have a unit. */
+/** An integer with inclusive bounds. As text, it may have a unit. */
 final class IntegerType extends ConfigType<Long> {
-    /** Sizes in the syntax of JSON Schema. */
+    /** The JSON Schema pattern for sizes. */
     static final String SIZE_PATTERN = "[0-9]*\\.?[0-9]+ ?([KMGTkmgt]([Ii][Bb]?|[Bb])|[Bb](ytes?)?)?";
 
     private final Unit unit;
@@ -29,7 +29,7 @@ final class IntegerType extends ConfigType<Long> {
             try {
                 return json.decimalValue().longValueExact();
             } catch (ArithmeticException e) {
-                // A fraction, or beyond 64 bits: complained about below, as text would be.
+                // A fraction or an overflow is reported below.
             }
         }
         complaint.add("", show(json), expected());

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A JSON text as a tree that remembers where each value stood. Read token by token, because Jackson's own tree forgets
- * the places and stops at the first duplicate key. The text may have comments and trailing commas.
+ * A JSON tree that remembers each value's position in the text. It is built token by token, because Jackson's own tree drops positions and
+ * stops at the first duplicate key. The text may have comments and trailing commas.
  */
 final class JsonDocument {
     private static final int MAX_DEPTH = 32;
@@ -55,7 +55,7 @@ final class JsonDocument {
     }
 
     /**
-     * Reads a text; duplicate keys, the first {@link ConfigLoader#MAX_ERRORS} of them, and broken JSON become errors.
+     * Parses a text. Reports invalid JSON, and up to {@link ConfigLoader#MAX_ERRORS} duplicate keys.
      *
      * @param name what to call the source in errors
      */
@@ -65,7 +65,7 @@ final class JsonDocument {
         int before = errors.size();
         try (JsonParser parser = JSON.createParser(text)) {
             document.read(parser);
-            // The parser reads overlong forms, and takes some wrong bytes in a name for a name that it has seen.
+            // Jackson accepts overlong UTF-8, and can mistake a name with invalid bytes for one it has seen.
             if (errors.size() == before && !Utf8.isValid(text)) {
                 document.broken(null, NOT_UTF8);
             }
@@ -90,34 +90,34 @@ final class JsonDocument {
         String message = PARSER_PLACE.matcher(fault.getOriginalMessage()).replaceAll("$1");
         message = PARSER_ADVICE.matcher(message).replaceFirst("");
         int number = fault.getLocation() == null ? 0 : fault.getLocation().getLineNr();
-        // A byte order mark at the start is no mistake.
+        // A leading byte order mark is not a mistake.
         String all = new String(text, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
         String line = number < 1 ? "" : all.lines().skip(number - 1).findFirst().orElse("");
         return SyntaxHints.of(line, message).orElse(message);
     }
 
-    /** The tree, null when the text was no JSON. */
+    /** The tree, or null if the text is not JSON. */
     JsonNode root() {
         return root;
     }
 
-    /** Warnings about spellings, which the tree does not keep. */
+    /** Warnings about ambiguous notation, which the tree does not preserve. */
     List<String> warnings() {
         return warnings;
     }
 
-    /** The source's name with the line and column where the value at this path stands. */
+    /** The source's name, with the line and column of the value at this path. */
     String source(String path) {
         JsonLocation place = places.get(path);
         if (place == null) {
-            // A missing value is reported where its parent stands.
+            // A missing value is reported at its parent's position.
             int end = Math.max(path.lastIndexOf('.'), path.lastIndexOf('['));
             return end > 0 ? source(path.substring(0, end)) : name;
         }
         return at(place);
     }
 
-    /** A key as it may stand in a path: quoted when it holds anything that could mislead a reader. */
+    /** Formats a key for use in a path, quoted if it contains anything that could mislead a reader. */
     static String printable(String key) {
         return PLAIN_NAME.matcher(key).matches() ? key : ConfigType.show(key);
     }

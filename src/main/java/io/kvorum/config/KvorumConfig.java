@@ -66,9 +66,7 @@ public record KvorumConfig(
             "Read repair mode: \"async\" responds immediately, \"blocking\" waits until W replicas have the repaired"
                     + " value.");
 
-    /**
-     * @throws ConfigException when any rule is broken; it carries all of them
-     */
+    /** @throws ConfigException with all errors, if any rule is broken */
     public KvorumConfig {
         Objects.requireNonNull(conflicts, "conflicts");
         Objects.requireNonNull(repair, "repair");
@@ -99,7 +97,7 @@ public record KvorumConfig(
         cluster = cluster.withPeers(ClusterConfig.others(settings));
     }
 
-    /** With a conflict policy that is meant as it stands. */
+    /** Creates a configuration whose conflict policy counts as explicitly set. */
     public KvorumConfig(
             NodeConfig node,
             HttpConfig http,
@@ -139,7 +137,7 @@ public record KvorumConfig(
                 true);
     }
 
-    /** Without a rate limit for long tasks. */
+    /** Creates a configuration without a rate limit for long tasks. */
     public KvorumConfig(
             NodeConfig node,
             HttpConfig http,
@@ -177,7 +175,7 @@ public record KvorumConfig(
                 TasksConfig.DEFAULT);
     }
 
-    /** With the records in memory. */
+    /** Creates a configuration that keeps records in memory. */
     public KvorumConfig(
             NodeConfig node,
             HttpConfig http,
@@ -213,7 +211,7 @@ public record KvorumConfig(
                 StorageConfig.DEFAULT);
     }
 
-    /** Without TLS and without accounts. */
+    /** Creates a configuration without TLS or accounts. */
     public KvorumConfig(
             NodeConfig node,
             HttpConfig http,
@@ -251,11 +249,11 @@ public record KvorumConfig(
     }
 
     /**
-     * This configuration with some settings replaced. All others stay as they are, n, w and r included: they are not
-     * derived anew. So the defaults with peers keep one copy of each key; {@link ConfigLoader#fromJson} derives three.
+     * This configuration with some settings replaced. All others keep their values, and n, w and r are not derived again. Adding peers to
+     * the defaults therefore keeps one copy of each key, whereas {@link ConfigLoader#fromJson} derives three.
      *
      * @param overrides in the shape of the file
-     * @throws ConfigException when the result breaks a rule or the overrides are malformed
+     * @throws ConfigException if the result breaks a rule or the overrides are malformed
      */
     public KvorumConfig with(JsonObject overrides) {
         return ConfigLoader.override(this, overrides);
@@ -266,12 +264,12 @@ public record KvorumConfig(
         return from(settings().replaceWithDefault(CONFLICTS, policy));
     }
 
-    /** Whether a file of accounts or an identity provider is named. */
+    /** Whether an accounts file or an identity provider is configured. */
     public boolean namesAccounts() {
         return access.accountsFile() != null || jwt.keysFile() != null;
     }
 
-    /** Whether it has any of TLS, accounts and a secret of the cluster. */
+    /** Whether TLS, accounts or a cluster secret is configured. */
     public boolean isGuarded() {
         return tls.isOn() || namesAccounts() || access.clusterSecretFile() != null;
     }
@@ -281,17 +279,17 @@ public record KvorumConfig(
         return new Placement(quorum.n(), cluster.vnodes());
     }
 
-    /** The longest that a record may be under way from one node to another, in milliseconds. */
+    /** The longest time that a record may be in flight between nodes, in milliseconds. */
     public long longestUnderWayMillis() {
         return TombstonesConfig.underWayMillis(quorum.maxTimeoutMs(), clock.maxSkewMs());
     }
 
-    /** Sentences on what is legal but risky or has no effect, for the log at start; unmodifiable, empty when all is well. */
+    /** An unmodifiable list of startup warnings about settings that are risky or have no effect. */
     public List<String> warnings() {
         return ConfigWarnings.of(this);
     }
 
-    /** Those of the {@link #warnings} that are about N, W and R. They no longer hold once the cluster has moved to others. */
+    /** The {@link #warnings} about N, W and R. They no longer apply once a layout change has replaced those values. */
     public List<String> replicaWarnings() {
         return ConfigWarnings.ofReplicas(quorum, cluster);
     }
@@ -375,9 +373,7 @@ public record KvorumConfig(
         return settings;
     }
 
-    /**
-     * @param settings a good value for every field
-     */
+    /** @param settings a valid value for every field */
     static KvorumConfig from(Settings settings) {
         return new KvorumConfig(
                 NodeConfig.from(settings),

@@ -40,7 +40,7 @@ public final class Libraries {
         }
     }
 
-    /** Asks classes that old versions have too, because a new jar may lie behind an old one on the class path. */
+    /** Lists the missing library versions. Probes classes that old versions also have, because an old jar may shadow a new one. */
     private static List<String> lacking() {
         List<String> lacking = new ArrayList<>();
         if (!holds(() -> Completable.class.isAssignableFrom(Promise.class))) {

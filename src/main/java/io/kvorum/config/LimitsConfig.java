@@ -36,14 +36,14 @@ public record LimitsConfig(
         int batchBytes,
         int hintRecords,
         long diskReserveBytes) {
-    /** No node ever let in a longer key, whatever its configuration said. */
+    /** The upper bound on a key's size under any configuration, past or present. */
     public static final int LONGEST_KEY = RequestRules.LONGEST_KEY;
-    /** The same of values. */
+    /** The upper bound on a value's size under any configuration, past or present. */
     public static final int LONGEST_VALUE = RequestRules.LONGEST_VALUE;
 
     /** JSON may write one byte as six, {@code \u0001}. */
     private static final int JSON_EXPANSION = 6;
-    /** Room for the other members, the context above all. */
+    /** Room for the other JSON fields, mainly the context. */
     private static final int ENVELOPE = 64 * 1024;
 
     static final ConfigField<Long> KEY = ConfigField.integer(
@@ -153,7 +153,7 @@ public record LimitsConfig(
                 settings.get(DISK_RESERVE));
     }
 
-    /** The most bytes that a JSON object around the longest value may have. */
+    /** The maximum size of a JSON object that contains the largest value. */
     public int valueJsonBytes() {
         return JSON_EXPANSION * valueBytes + ENVELOPE;
     }

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  */
 public record LoadedConfig(KvorumConfig config, List<Overridden> overridden, List<String> fileWarnings) {
     /**
-     * One value that lost to another.
+     * A value that a higher layer overrode.
      *
      * @param source where the value was set
-     * @param winner where the other value was set
+     * @param winner where the overriding value was set
      */
     public record Overridden(String path, String value, String source, String winner) {
-        /** The same value is no news, even if it has moved to another line of the file. */
+        /** Whether both have the same setting and value, even if it has moved to another line of the file. */
         public boolean hasValueOf(Overridden other) {
             return path.equals(other.path) && value.equals(other.value);
         }

@@ -53,7 +53,7 @@ public record LogConfig(LogLevel level, LogFormat format, RequestLog requests, R
         Objects.requireNonNull(keys, "keys");
     }
 
-    /** No line names a key. */
+    /** Creates a configuration that logs no keys. */
     public LogConfig(LogLevel level, LogFormat format, RequestLog requests) {
         this(level, format, requests, RequestLog.NONE, DEFAULT_SLOW_MS);
     }

@@ -1,9 +1,9 @@
 package io.kvorum.config;
 
-/** Shapes of log lines. */
+/** The format of log lines. */
 public enum LogFormat {
-    /** For people. */
+    /** Human-readable text. */
     TEXT,
-    /** For a collector: one JSON object on each line. */
+    /** One JSON object per line, for log collectors. */
     JSON
 }

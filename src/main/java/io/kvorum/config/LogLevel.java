@@ -1,6 +1,6 @@
 package io.kvorum.config;
 
-/** Severities of log lines, least first. */
+/** Log levels, from least to most severe. */
 public enum LogLevel {
     TRACE,
     DEBUG,

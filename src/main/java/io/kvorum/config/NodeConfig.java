@@ -20,7 +20,7 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
     private static final String NAME_RANGE =
             "1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit";
 
-    /** What ids and the cluster's name have in common: they travel in headers and log lines. */
+    /** The syntax of node ids and the cluster name, which must be safe in headers and log lines. */
     static final TextType NAME_TYPE = new TextType(NAME_RANGE, NAME);
 
     static final ConfigField<String> ID = ConfigField.of(
@@ -57,12 +57,12 @@ public record NodeConfig(String id, String dataDir, String zone, Integer eventLo
         Objects.requireNonNull(dataDir, "dataDir");
     }
 
-    /** Of a node whose number of event loops is left to it. */
+    /** Creates a configuration in which the node chooses its number of event loops. */
     public NodeConfig(String id, String dataDir, String zone) {
         this(id, dataDir, zone, null);
     }
 
-    /** Of a node of which nobody said where it stands. */
+    /** Creates a configuration without a zone. */
     public NodeConfig(String id, String dataDir) {
         this(id, dataDir, null);
     }

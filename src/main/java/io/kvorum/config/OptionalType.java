@@ -3,7 +3,7 @@ package io.kvorum.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vertx.core.json.JsonObject;
 
-/** A value of another type, or null for none, which the environment and flags write as nothing at all. */
+/** Makes another type nullable. An empty variable or flag means null. */
 final class OptionalType<T> extends ConfigType<T> {
     private final ConfigType<T> type;
 

@@ -19,7 +19,7 @@ final class PeersType extends ConfigType<List<Member>> {
     private static final String ADDRESS = "address";
     private static final String ENTRY = "{\"id\", \"address\"}";
 
-    /** One entry as written; a member is null when it was missing, which has been complained about. */
+    /** One entry as written. A missing field is null, and has already been reported. */
     private record Entry(String at, String id, String address) {}
 
     @Override
@@ -107,7 +107,7 @@ final class PeersType extends ConfigType<List<Member>> {
         resolve(entries, complaint);
     }
 
-    /** Whether there are more than can be; then the single ones are not worth a look, for each is compared with all. */
+    /** Reports too many peers. The entries are then not checked, because that takes quadratic time. */
     private boolean tooMany(int count, Complaint complaint) {
         if (count > MAX) {
             complaint.add("", count + " peers", "a list of at most " + MAX + " peers");
@@ -115,7 +115,7 @@ final class PeersType extends ConfigType<List<Member>> {
         return count > MAX;
     }
 
-    /** The peers that the entries name, every fault of every entry complained about; faulty ones are left out. */
+    /** Converts the valid entries to peers, and reports every error in the others. */
     private List<Member> resolve(List<Entry> entries, Complaint complaint) {
         Set<String> ids = new HashSet<>();
         Map<Address, String> owners = new LinkedHashMap<>();

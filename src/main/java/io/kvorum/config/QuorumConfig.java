@@ -79,24 +79,24 @@ public record QuorumConfig(
             "Whether a node retries a plain write without an id when a replica stops responding. Conditional writes,"
                     + " adds and takes apply at most once, and are not affected.");
 
-    /** With an n that is meant as it stands. */
+    /** Creates a configuration whose n counts as explicitly set. */
     public QuorumConfig(int n, int w, int r, long timeoutMs, long maxTimeoutMs, long peerTimeoutMs) {
         this(n, w, r, timeoutMs, maxTimeoutMs, peerTimeoutMs, true, true);
     }
 
-    /** N, W and R until the cluster says otherwise. */
+    /** The configured N, W and R, which apply until the cluster's layout overrides them. */
     public QuorumSpec spec() {
         return new QuorumSpec(n, w, r);
     }
 
-    /** Whether every read quorum meets every write quorum: W + R > N. */
+    /** Whether every read quorum overlaps every write quorum: W + R &gt; N. */
     public boolean strict() {
         return QuorumSpec.isStrict(n, w, r);
     }
 
-    /** Fills in n, w and r where nobody set them. */
+    /** Fills in the defaults for n, w and r. */
     static void derive(Settings settings) {
-        // A broken list of peers was still meant to be one: judging it as none would only add errors.
+        // An invalid peer list still implies a cluster. Treating it as empty would only cause more errors.
         boolean alone = settings.isGood(ClusterConfig.PEERS)
                 && ClusterConfig.others(settings).isEmpty()
                 && settings.holds(ClusterConfig.JOIN, null);

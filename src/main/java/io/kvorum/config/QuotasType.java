@@ -21,7 +21,7 @@ final class QuotasType extends ConfigType<List<Quota>> {
     private static final long MAX_BYTES = 1L << 50;
     private static final String PERCENT_PATTERN = "([0-9]{1,16}(\\.[0-9]{1,3})?) ?%";
     private static final Pattern PERCENT = Pattern.compile(PERCENT_PATTERN);
-    /** A comma before digits that begin no further quota stays in its limit, whose error then names both readings. */
+    /** The comma between quotas. A comma within a number stays in its limit, so that the error can show both interpretations. */
     private static final Pattern SEPARATOR = Pattern.compile(",(?![0-9][^=,]*+(,|$))");
 
     private static final String LIMITS = "a size such as 2GiB or a percentage such as 40%";

@@ -1,13 +1,13 @@
 package io.kvorum.config;
 
-/** Of which requests something is logged. */
+/** Selects the requests to log. */
 public enum RequestLog {
     ALL,
-    /** Those answered with status 500 or above. */
+    /** Requests that fail with status 500 or above. */
     ERRORS,
     NONE;
 
-    /** Whether a request that was answered like this is one of them. */
+    /** Whether a request with this response status is selected. */
     public boolean covers(int status) {
         return this == ALL || (this == ERRORS && status >= 500);
     }

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A value for each setting and who said so. A setting whose last word was unusable is there but not good: rules that
- * need it keep silent, because its own error has been told. Not thread-safe.
+ * The value and source of each setting. A setting whose last value was invalid is marked as bad. Rules that depend on it are skipped,
+ * because its own error has been reported. Not thread-safe.
  */
 final class Settings {
     /** Names the place that a value came from. */
     @FunctionalInterface
     interface Source {
         /**
-         * The place, in words.
+         * Describes the location.
          *
-         * @param path of the setting or of a part of it
+         * @param path the path of the setting, or of a part of it
          */
         String at(String path);
     }
@@ -43,22 +43,22 @@ final class Settings {
         return this;
     }
 
-    /** Sets a value unless somebody has set one. */
+    /** Sets a default, unless the setting already has a value. */
     <T> void putDefault(ConfigField<T> field, T value) {
         settings.putIfAbsent(field.path(), new Setting(value, DEFAULT, true));
     }
 
-    /** Sets a value as if nobody had set one. */
+    /** Replaces the value, and marks the new one as a default. */
     <T> Settings replaceWithDefault(ConfigField<T> field, T value) {
         return put(field, value, DEFAULT);
     }
 
-    /** Notes that somebody tried to set a value that is of no use. */
+    /** Records that a source gave an invalid value. */
     void putBad(ConfigField<?> field, Source source) {
         settings.put(field.path(), new Setting(null, source, false));
     }
 
-    /** Marks a value as being of no use after all. */
+    /** Marks an existing value as invalid. */
     void spoil(ConfigField<?> field) {
         putBad(field, settings.get(field.path()).source());
     }
@@ -68,12 +68,12 @@ final class Settings {
         return setting != null && setting.good();
     }
 
-    /** Whether nobody has set it. */
+    /** Whether the value is a default rather than explicitly set. */
     boolean isDefault(ConfigField<?> field) {
         return settings.get(field.path()).source().equals(DEFAULT);
     }
 
-    /** Whether the setting is good and has this value. */
+    /** Whether the setting is valid and has this value. */
     <T> boolean holds(ConfigField<T> field, T value) {
         return isGood(field) && Objects.equals(get(field), value);
     }
@@ -88,7 +88,7 @@ final class Settings {
         return Math.toIntExact(get(field));
     }
 
-    /** Where a part of the setting was said; the part's path is the setting's own when it is the whole. */
+    /** Where a part of the setting was set. Pass the setting's own path for the whole value. */
     String source(ConfigField<?> field, String partPath) {
         return settings.get(field.path()).source().at(partPath);
     }

@@ -1,13 +1,13 @@
 package io.kvorum.config;
 
-/** How a node speaks to the kernel about its sockets. */
+/** The kernel interface that a node uses for socket I/O. */
 public enum SocketTransport {
-    /** The best there is: io_uring, else epoll, else the JDK's. */
+    /** The best available transport: io_uring, then epoll, then the JDK's. */
     AUTO,
-    /** Linux: reads and writes of one turn of the loop go to the kernel in one call. Containers often may not use it. */
+    /** Linux only. Submits all I/O of one event loop iteration in a single system call. Containers often forbid it. */
     IO_URING,
-    /** Linux. */
+    /** Linux only. */
     EPOLL,
-    /** Everywhere. */
+    /** Java NIO, which works everywhere. */
     JDK
 }

@@ -43,7 +43,7 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
         quotas = List.copyOf(quotas);
     }
 
-    /** Without quotas. */
+    /** Creates a configuration without quotas. */
     public StorageConfig(EngineType engine, Long cacheBytes) {
         this(engine, cacheBytes, List.of());
     }

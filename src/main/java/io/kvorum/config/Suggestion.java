@@ -3,9 +3,9 @@ package io.kvorum.config;
 import java.util.Collection;
 import java.util.Locale;
 
-/** Finds the name that somebody most likely meant. */
+/** Suggests the closest valid name for a mistyped one. */
 final class Suggestion {
-    /** Longer names are no slip of the finger, and comparing costs the square of the length. */
+    /** Longer names are unlikely to be typos, and comparing takes quadratic time. */
     private static final int MAX_LENGTH = 64;
 
     private Suggestion() {}
@@ -32,7 +32,7 @@ final class Suggestion {
         return "; did you mean \"" + name + "\"?";
     }
 
-    /** Edits (insert, delete, replace, swap of neighbours) that turn one text into the other. */
+    /** The edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters. */
     private static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

@@ -14,7 +14,7 @@ final class SyntaxHints {
     private static final Pattern WITH_UNIT =
             Pattern.compile(": *+([0-9][0-9.]{0,30}+ ?(?![eE][-+0-9])[A-Za-z%][\\w/]{0,16})");
 
-    /** The patterns are not worth their time on a longer line, which nobody typed. */
+    /** Longer lines were not typed by hand, and are not worth the time to match. */
     private static final int MAX_LINE = 1_000;
 
     private SyntaxHints() {}

@@ -6,7 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** A string that matches a pattern and, where a pattern cannot say it all, a predicate. */
+/** A string that must match a pattern, and a predicate for what the pattern cannot express. */
 final class TextType extends ConfigType<String> {
     private static final String QUOTE_IT = "; put the value in quotes";
 
@@ -15,8 +15,8 @@ final class TextType extends ConfigType<String> {
     private final Predicate<String> also;
 
     /**
-     * @param what the good values in words
-     * @param pattern anchored, in the syntax that Java and ECMAScript share
+     * @param what describes the valid values
+     * @param pattern an anchored pattern, in the syntax that Java and ECMAScript share
      */
     TextType(String what, String pattern, Predicate<String> also) {
         this.what = what;
@@ -37,7 +37,7 @@ final class TextType extends ConfigType<String> {
         return json.asText();
     }
 
-    /** A whole number counts as its digits. Other numbers and booleans have lost their spelling: 1.10 is 1.1, and "no" is false. */
+    /** Accepts strings and integers. Other numbers and booleans have lost their original text: 1.10 becomes 1.1, and "no" becomes false. */
     static boolean isText(JsonNode json) {
         return json.isTextual() || json.isIntegralNumber();
     }
@@ -52,7 +52,7 @@ final class TextType extends ConfigType<String> {
         accepts(value, "", complaint);
     }
 
-    /** Whether the text is good; complains at this suffix when it is not. */
+    /** Whether the text is valid. If not, reports an error at this suffix. */
     boolean accepts(String text, String suffix, Complaint complaint) {
         boolean good = pattern.matcher(text).matches() && also.test(text);
         if (!good) {

@@ -55,7 +55,7 @@ public record TlsConfig(
         Objects.requireNonNull(mode, "mode");
     }
 
-    /** Of a node that shares no certificate. */
+    /** Creates a configuration in which nodes do not share a certificate. */
     public TlsConfig(
             TlsMode mode,
             String certificateFile,

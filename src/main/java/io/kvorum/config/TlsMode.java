@@ -4,8 +4,8 @@ package io.kvorum.config;
 public enum TlsMode {
     /** Plain HTTP only. */
     OFF,
-    /** Both, for the time in which a cluster and its clients change over. */
+    /** Both TLS and plain HTTP, while a cluster and its clients migrate. */
     OPTIONAL,
-    /** TLS only, but for the probes. */
+    /** TLS only, except for health probes. */
     REQUIRED
 }

@@ -7,7 +7,7 @@ package io.kvorum.config;
  *     16 x quorum.maxTimeoutMs + 4 x clock.maxSkewMs
  */
 public record TombstonesConfig(long keepSeconds) {
-    /** A read, the repair that follows, and as much again for what waits on the way. */
+    /** One timeout for a read, one for the repair that follows, and as much again for queueing. */
     private static final int TIMEOUTS = 4;
 
     static final ConfigField<Long> KEEP = ConfigField.integer(
@@ -27,7 +27,7 @@ public record TombstonesConfig(long keepSeconds) {
         settings.put(KEEP, keepSeconds);
     }
 
-    /** The longest that a record may be under way from one node to another, in milliseconds. */
+    /** The longest time that a record may be in flight between nodes, in milliseconds. */
     static long underWayMillis(long maxTimeoutMillis, long maxSkewMillis) {
         return TIMEOUTS * maxTimeoutMillis + maxSkewMillis;
     }

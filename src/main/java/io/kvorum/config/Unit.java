@@ -30,7 +30,7 @@ public enum Unit {
 
     private static final Pattern BARE = Pattern.compile("-?" + NUMBER);
     private static final Pattern COMMA = Pattern.compile("([0-9]{1,30}),([0-9]{1,30})( ?[A-Za-z%/]{0,16})");
-    /** A thousand in much of Europe. */
+    /** Matches numbers like 1.000, which means a thousand in much of Europe. */
     private static final Pattern DOTTED_THOUSAND =
             Pattern.compile("([1-9][0-9]{0,2})\\.([0-9]{3})(\\s*[\\p{L}/]{0,16})");
 
@@ -98,7 +98,7 @@ public enum Unit {
         }
     }
 
-    /** Both a comma and a dot are a decimal point to some people, and separate thousands for others. */
+    /** Rejects numbers in which a comma or dot could be either a decimal point or a thousands separator. */
     static void refuseSeparators(String text) {
         refuseSeparator(COMMA.matcher(text));
         refuseSeparator(DOTTED_THOUSAND.matcher(text));
