@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Whose word counts: that of the cluster's authorities for nodes and clients, that of the others for clients only. */
+/** The trusted certificate authorities (CAs). The cluster's CAs authenticate nodes and clients, and the others only clients. */
 final class Authorities {
     private final List<X509Certificate> ofCluster;
     private final List<X509Certificate> ofClients;
@@ -39,7 +39,7 @@ final class Authorities {
                 .toList();
     }
 
-    /** Whether the same authorities are expired as when this was made. */
+    /** Whether the set of expired CAs is the same as when this instance was created. */
     boolean isCurrent(Instant now) {
         return expired.equals(expiredAt(now));
     }
@@ -52,17 +52,17 @@ final class Authorities {
         return ofClients;
     }
 
-    /** Checks the nodes that are called: by the JDK's authorities when the cluster has none. */
+    /** Verifies the nodes that this node calls. Uses the JDK's CAs if the cluster has none. */
     Trust forNodes() {
         return nodes;
     }
 
-    /** Checks whoever calls; empty without any authority. */
+    /** Verifies callers' certificates; empty if no CA is configured. */
     Optional<Trust> forCallers() {
         return ofCluster.isEmpty() && ofClients.isEmpty() ? Optional.empty() : Optional.of(callers);
     }
 
-    /** Null when nobody vouches for the chain now. */
+    /** The identity in a caller's chain, or null if the chain is empty or not currently trusted. */
     Certified certified(List<X509Certificate> chain) {
         if (chain.isEmpty()) {
             return null;
@@ -79,12 +79,12 @@ final class Authorities {
                 : null;
     }
 
-    /** Why nobody vouches for a caller's chain; empty when somebody does. */
+    /** Why a caller's chain is not trusted; empty if it is. */
     Optional<String> refusalOfCaller(List<X509Certificate> chain) {
         return callers.refusalOfClient(chain);
     }
 
-    /** The cluster's authority may have signed that of the clients. A way through that one makes no node. */
+    /** Whether the chain leads to a cluster CA. A path through a client CA does not count, even if the cluster's CA signed that CA. */
     boolean isOfCluster(List<X509Certificate> chain) {
         return !ofCluster.isEmpty()
                 && !neverForNodes.contains(chain.get(0).getPublicKey())

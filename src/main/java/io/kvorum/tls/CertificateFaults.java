@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Why others would refuse the node's own certificate, as far as the node can tell by its settings and authorities. */
+/** Predicts why others would reject this node's certificate, based on the node's own settings and CAs. */
 final class CertificateFaults {
-    /** By their kind, which is the same for two certificates that fail in the same way. */
+    /** The faults by kind. Two certificates that fail in the same way have the same kind of fault. */
     private final Map<String, String> faults = new LinkedHashMap<>();
 
     /** The faults that do not matter when the nodes share a secret. */
@@ -40,7 +40,7 @@ final class CertificateFaults {
         }
     }
 
-    /** Each with the setting that names it. A node that listens everywhere may not say where it is called. */
+    /** The hosts that the certificate must cover, each with the setting that names it. A wildcard address is skipped. */
     private static Map<String, String> hosts(KvorumConfig config) {
         Map<String, String> hosts = new LinkedHashMap<>();
         String address = config.http().advertisedAddress(HttpConfig.NO_PORT);
@@ -89,7 +89,7 @@ final class CertificateFaults {
         return List.copyOf(faults.values());
     }
 
-    /** Those of a kind that the other certificate does not have. */
+    /** The faults of a kind that the other certificate does not have. */
     List<String> beyond(CertificateFaults other) {
         return faults.entrySet().stream()
                 .filter(fault -> !other.faults.containsKey(fault.getKey()))

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What an operator should hear of the dates of certificates before a handshake fails. */
+/** Warns about a certificate's validity period before handshakes start to fail. */
 final class CertificateWarnings {
     private static final Duration LONGEST_NOTICE = Duration.ofDays(14);
-    /** Tools that renew by themselves mostly do so when a third of the lifetime is left. */
+    /** Avoids warning before an automatic renewal, which most tools perform when a third of the lifetime is left. */
     private static final int LIFETIME_PER_NOTICE = 4;
 
     private CertificateWarnings() {}
@@ -22,7 +22,7 @@ final class CertificateWarnings {
         return left.compareTo(LONGEST_NOTICE) < 0 && left.compareTo(lifetime.dividedBy(LIFETIME_PER_NOTICE)) < 0;
     }
 
-    /** Of one that is not valid now, or not for much longer. */
+    /** A warning if the certificate is not valid now or expires soon. */
     static Optional<String> ofTime(NamedFile file, X509Certificate certificate, Instant now) {
         Instant end = Certificates.end(certificate);
         return whyNotValid(certificate, now)

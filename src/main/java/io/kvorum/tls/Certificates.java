@@ -18,7 +18,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 
-/** What a certificate says, whoever vouches for it. */
+/** Reads the fields of a certificate, without checking whether it is trusted. */
 public final class Certificates {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
@@ -27,7 +27,7 @@ public final class Certificates {
 
     private Certificates() {}
 
-    /** What the other side of a connection showed, its own certificate first; empty when it showed none. */
+    /** The chain that the peer presented, starting with its own certificate; empty if it presented none. */
     public static List<X509Certificate> ofPeer(SSLSession session) {
         try {
             return Stream.of(session.getPeerCertificates())
@@ -38,7 +38,7 @@ public final class Certificates {
         }
     }
 
-    /** Null when the subject has none, or several. */
+    /** The subject's common name, or null if it has none or several. */
     static String commonName(X509Certificate certificate) {
         List<Object> names = new ArrayList<>();
         try {
@@ -54,7 +54,10 @@ public final class Certificates {
         return names.size() == 1 && names.get(0) instanceof String name ? name : null;
     }
 
-    /** Both usages must stand in it: one that names none is good for anything, and clients' are often made like that. */
+    /**
+     * Whether the certificate lists both serverAuth and clientAuth. Listing no usage is not enough: that permits everything, and is common
+     * in client certificates.
+     */
     static boolean hasUsageOfNode(X509Certificate certificate) {
         try {
             List<String> usage = certificate.getExtendedKeyUsage();
@@ -64,7 +67,7 @@ public final class Certificates {
         }
     }
 
-    /** One that names no usage is good for a server too. */
+    /** Whether the certificate permits serverAuth, as one without any extended key usage does. */
     static boolean hasUsageOfServer(X509Certificate certificate) {
         try {
             List<String> usage = certificate.getExtendedKeyUsage();
@@ -74,20 +77,20 @@ public final class Certificates {
         }
     }
 
-    /** Whether a host is among its alternative names. */
+    /** Whether the subject alternative names include any DNS name or IP address. */
     static boolean hasHosts(X509Certificate certificate) {
         return alternativeNames(certificate)
                 .anyMatch(name -> (DNS_NAME.equals(name.get(0)) || IP_ADDRESS.equals(name.get(0)))
                         && !name.get(1).toString().isBlank());
     }
 
-    /** Whether the host is among its alternative names. */
+    /** Whether a subject alternative name matches the host. */
     static boolean names(X509Certificate certificate, String host) {
         return alternativeNames(certificate)
                 .anyMatch(name -> means(name.get(0), name.get(1).toString(), host));
     }
 
-    /** Whether a node that calls this host takes the certificate: without a DNS name in it, the JDK goes by the common name. */
+    /** Whether the certificate passes host name verification. Without a DNS name in it, the JDK falls back to the common name. */
     public static boolean isFor(X509Certificate certificate, String host) {
         return names(certificate, host)
                 || (alternativeNames(certificate).noneMatch(name -> DNS_NAME.equals(name.get(0)))
@@ -113,7 +116,7 @@ public final class Certificates {
                 && (name.equalsIgnoreCase(bare) || name.equalsIgnoreCase(bare.replaceFirst("^[^.]+\\.", "*.")));
     }
 
-    /** By the signature, for two authorities may have one name. */
+    /** Checks the signature as well as the issuer, because two CAs may have the same name. */
     static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
         if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
             return false;
@@ -134,13 +137,13 @@ public final class Certificates {
         return certificate.getNotAfter().toInstant();
     }
 
-    /** For the log, on one line. */
+    /** The subject and serial number on one line, for the log. */
     static String describe(X509Certificate certificate) {
         return subject(certificate) + " (serial "
                 + certificate.getSerialNumber().toString(16) + ")";
     }
 
-    /** For messages, on one line. */
+    /** The subject on one line, for messages. */
     public static String subject(X509Certificate certificate) {
         return printable(certificate.getSubjectX500Principal());
     }

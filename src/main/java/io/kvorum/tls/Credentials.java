@@ -21,8 +21,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * What one reading of the files yields: whom the node shows itself as, and whom it believes. Each has sessions of its own, so none is
- * resumed after a change. Callable from any thread.
+ * The node's identity and trusted CAs, from one load of the TLS files. Each instance has its own session cache, so no session is resumed
+ * after a change. Callable from any thread.
  */
 public final class Credentials {
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
@@ -61,7 +61,7 @@ public final class Credentials {
                 .endpointIdentificationAlgorithm("HTTPS")
                 .trustManager(authorities.forNodes());
         if (Certificates.hasUsageOfNode(identity.certificate())) {
-            // One for servers only would end the handshake, where the cluster's secret may do.
+            // Presenting a server-only certificate would fail the handshake, although the cluster secret may suffice.
             calling.keyManager(keys);
         }
         this.server = built(serving.sslProvider(engine));
@@ -104,7 +104,7 @@ public final class Credentials {
         return authorities;
     }
 
-    /** The same, without trust in the authorities that have expired by now. */
+    /** These credentials without trust in the CAs that have expired by now. */
     Credentials at(Instant now) {
         return authorities.isCurrent(now)
                 ? this
@@ -122,7 +122,7 @@ public final class Credentials {
         return engine == SslProvider.OPENSSL && authorities.forCallers().isPresent();
     }
 
-    /** For connections that come in. */
+    /** The context for incoming connections. */
     public SslContext server() {
         return server;
     }
@@ -131,22 +131,22 @@ public final class Credentials {
         return client;
     }
 
-    /** What a caller's chain says; null when it is empty or no authority vouches for it now. */
+    /** The identity in a caller's chain, or null if the chain is empty or not currently trusted. */
     public Certified certified(List<X509Certificate> chain) {
         return authorities.certified(chain);
     }
 
-    /** The subject of a caller's chain and why no authority vouches for it now; empty when one does. */
+    /** The subject of a caller's chain and why it is not currently trusted; empty if it is trusted. */
     public Optional<String> refusal(List<X509Certificate> chain) {
         return authorities.refusalOfCaller(chain).map(why -> Certificates.describe(chain.get(0)) + ": " + why);
     }
 
-    /** Whether certificates say which node somebody is. */
+    /** Whether certificates can identify nodes, which requires a cluster CA. */
     public boolean knowsNodes() {
         return !authorities.ofCluster().isEmpty();
     }
 
-    /** Whether this side of a connection showed a certificate that has been replaced since. */
+    /** Whether this side of a connection presented a certificate that has since been replaced. */
     public boolean supersedes(SSLSession session) {
         Certificate[] shown = session.getLocalCertificates();
         return shown != null && !shown[0].equals(identity.certificate());

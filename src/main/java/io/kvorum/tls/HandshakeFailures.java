@@ -6,14 +6,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Reads the failure of a handshake, whose reason the TLS engines bury among its causes. */
+/** Extracts the reason for a failed handshake, which the TLS engines bury in a chain of causes. */
 public final class HandshakeFailures {
     private static final int MAX_CAUSES = 16;
-    /** The alerts that end a handshake for a certificate, in the words of JDK 17, JDK 25 and BoringSSL. */
+    /** Matches the alerts that reject a certificate, as worded by JDK 17, JDK 25 and BoringSSL. */
     private static final Pattern CERTIFICATE_ALERT =
             Pattern.compile("(?i)(Received fatal alert: |fatal; Alert: |_ALERT_)(\\w*certificate|unknown_ca)");
 
-    /** What BoringSSL and the JDK say of a record that is too short to be encrypted. */
+    /** Matches the errors of BoringSSL and the JDK for a TLS record that is too short to be encrypted. */
     private static final Pattern UNENCRYPTED =
             Pattern.compile("BAD_PACKET_LENGTH|Insufficient buffer remaining for AEAD");
 
@@ -36,18 +36,18 @@ public final class HandshakeFailures {
                 .orElseGet(() -> "the certificate " + verdict + " (" + reason(failure) + ")");
     }
 
-    /** Whether the other side refused the certificate of this one. */
+    /** Whether the peer rejected this side's certificate. */
     public static boolean isCertificateAlert(Throwable failure) {
         return has(failure, SSLException.class)
                 && CERTIFICATE_ALERT.matcher(reason(failure)).find();
     }
 
-    /** Whether the other side broke off without encryption. In TLS 1.3 OpenSSL refuses a server's certificate in this way. */
+    /** Whether the peer aborted with an unencrypted alert. In TLS 1.3, this is how OpenSSL rejects a server's certificate. */
     public static boolean isUnencryptedAlert(Throwable failure) {
         return UNENCRYPTED.matcher(reason(failure)).find();
     }
 
-    /** The {@link #refusedCertificate}, else what the innermost cause says. */
+    /** The {@link #refusedCertificate} if there is one, otherwise the innermost cause's message. */
     public static String reason(Throwable failure) {
         return refusedCertificate(failure).orElseGet(() -> causes(failure)
                 .map(Throwable::getMessage)

@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 
-/** A certificate with its chain, and the key that is known to belong to it. */
+/** A certificate chain and its matching private key. */
 public final class Identity {
     private static final int MIN_RSA_BITS = 2048;
     private static final int MAX_EC_BITS = 384;
@@ -29,9 +29,9 @@ public final class Identity {
     }
 
     /**
-     * From the texts of the two files. The chain may be in any order, and what does not belong to it is left out.
+     * Parses the contents of the certificate and key files. The chain may be in any order, and unrelated certificates are dropped.
      *
-     * @throws IllegalArgumentException says what is wrong with which file
+     * @throws IllegalArgumentException if a file is invalid; the message says which and why
      */
     public static Identity read(NamedFile certificateFile, String certificates, NamedFile keyFile, String keyText) {
         List<X509Certificate> all = Pem.certificates(certificateFile, certificates);
@@ -57,7 +57,7 @@ public final class Identity {
         return new Identity(chainOf(own, latestFirst), key);
     }
 
-    /** An authority may be there several times. Of renewals the latest is taken; one that another root has cross-signed is added. */
+    /** Builds the chain. Of a CA's renewed certificates, only the latest is used. One that another root has cross-signed is added too. */
     private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> all) {
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         for (int i = 0; i < chain.size(); i++) {
@@ -116,7 +116,7 @@ public final class Identity {
         return key;
     }
 
-    /** What shows it in a handshake. */
+    /** The key managers that present this identity in a handshake. */
     public KeyManagerFactory keyManagers() {
         try {
             // The store never leaves memory. PKCS#12 would derive a key from the empty password in 10,000 rounds.

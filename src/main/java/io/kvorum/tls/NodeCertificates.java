@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The credentials that are in force, kept in step with the files of the section {@code tls}. Callable from any thread. */
+/** The node's current TLS credentials, reloaded when the files in the {@code tls} section change. Callable from any thread. */
 public final class NodeCertificates implements Supplier<Credentials> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
     private static final Duration REMINDER = Duration.ofDays(1);
@@ -42,7 +42,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private Instant warnedAt = Instant.MIN;
     private List<String> warned = List.of();
 
-    /** @param renewed is told what is in force after each change */
+    /** @param renewed receives a description of the new certificates after each change */
     public NodeCertificates(KvorumConfig config, Clock clock, Consumer<String> renewed) {
         this.config = config;
         this.clock = clock;
@@ -64,7 +64,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     /**
      * Reads the files, now and whenever they change. Blocks.
      *
-     * @throws IllegalArgumentException when they are of no use now
+     * @throws IllegalArgumentException if they are unusable now
      */
     public void watch(FileWatch watch, SslProvider engine, MeterRegistry meters) {
         watch.add(files, texts -> take(texts, engine));
@@ -73,7 +73,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
         }
     }
 
-    /** For a node without TLS, where nothing expires: every metric that an alarm names is there from the start. */
+    /** Registers the expiry metrics on a node without TLS, so that every metric that an alert uses exists from the start. */
     public static void showNone(MeterRegistry meters) {
         show(meters, "none", () -> Double.POSITIVE_INFINITY, () -> 0);
     }
@@ -124,7 +124,10 @@ public final class NodeCertificates implements Supplier<Credentials> {
         checkDates();
     }
 
-    /** What is refused here is judged again at each look: it may become valid, or the certificate in force may expire. */
+    /**
+     * Rejects new files that are worse than the current ones. Each poll checks them again, because the new certificate may become valid or
+     * the current one may expire.
+     */
     private void requireNoWorse(Identity next, CertificateFaults faults, Credentials before) {
         X509Certificate old = before.identity().certificate();
         boolean isRenewal = !next.certificate().equals(old);
@@ -149,8 +152,8 @@ public final class NodeCertificates implements Supplier<Credentials> {
     }
 
     /**
-     * Ends the trust in authorities that have expired, and warns of certificates that expire soon: when there is news, else once a
-     * day. To be called every second.
+     * Stops trusting expired CAs, and warns of certificates that expire soon. Warnings are logged when they change, and otherwise once a
+     * day. Call this every second.
      */
     public synchronized void checkDates() {
         Instant now = now();

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** Makes an HTTP client of Vert.x open each connection with the credentials in force. Vert.x asks for a context only once. */
+/** Makes a Vert.x HTTP client open each connection with the current credentials. Vert.x itself requests an SSL context only once. */
 public final class PeerEngines extends SSLEngineOptions {
     private final Supplier<Credentials> credentials;
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads certificates and keys as tools write them. Text around the blocks is ignored, and one file may hold both. */
+/** Parses certificates and keys in PEM format. Text around the blocks is ignored, and one file may hold both. */
 public final class Pem {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
     private static final String KEY = "PRIVATE KEY";
@@ -26,9 +26,9 @@ public final class Pem {
     private Pem() {}
 
     /**
-     * All certificates of a file, in its order; at least one.
+     * Parses all certificates in a file, in order.
      *
-     * @throws IllegalArgumentException says what is wrong with the file
+     * @throws IllegalArgumentException if the file is invalid or has no certificate
      */
     public static List<X509Certificate> certificates(NamedFile file, String text) {
         List<Block> blocks = blocks(file, text, "openssl x509 -inform der -in FILE");
@@ -51,9 +51,9 @@ public final class Pem {
     }
 
     /**
-     * The one private key of a file: PKCS#8, PKCS#1 or SEC1.
+     * Parses a file's only private key, in PKCS#8, PKCS#1 or SEC1 format.
      *
-     * @throws IllegalArgumentException says what is wrong with the file
+     * @throws IllegalArgumentException if the file is invalid; the message says why
      */
     public static PrivateKey key(NamedFile file, String text) {
         List<Block> blocks = blocks(file, text, "openssl pkey -inform der -in FILE");
@@ -82,7 +82,7 @@ public final class Pem {
                 default -> pkcs8(new PKCS8EncodedKeySpec(key.bytes()));
             };
         } catch (GeneralSecurityException | RuntimeException unreadable) {
-            // Without the cause: a parser may quote what it read.
+            // The cause is dropped, because a parser's message may quote the key.
             throw file.unusable("its " + key.label + " block is corrupt or does not contain a P-256, P-384 or RSA key");
         }
     }
@@ -100,7 +100,7 @@ public final class Pem {
         try {
             return KeyFactory.getInstance("EC").generatePrivate(encoded);
         } catch (InvalidKeySpecException otherKind) {
-            // Only the factory of a kind can tell whether a key is of it.
+            // The key's algorithm can be found only by trying each factory.
             return KeyFactory.getInstance("RSA").generatePrivate(encoded);
         }
     }
@@ -135,7 +135,7 @@ public final class Pem {
         return blocks;
     }
 
-    /** No record, which would print a key. */
+    /** A PEM block. It is not a record, because the generated toString would print a private key. */
     private static final class Block {
         private final String label;
         private final String body;

@@ -19,13 +19,13 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The JDK's check of a certificate chain, with three differences. A refusal names subject and reason. An authority that has expired
- * vouches for nobody, whereas the JDK ignores an authority's dates. A host name may have an underscore, as names of containers do.
+ * The JDK's certificate validation, with three differences. A rejection names the subject and the reason. An expired CA is not trusted,
+ * whereas the JDK ignores a trust anchor's dates. A host name may contain an underscore, as container names do.
  */
 public final class Trust extends X509ExtendedTrustManager {
     private static final String TRUSTED_CA = "a trusted CA";
 
-    /** The key exchange that TLS 1.3 names. */
+    /** The key exchange type that is reported for TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     /** Null when all authorities have expired. */
@@ -42,17 +42,17 @@ public final class Trust extends X509ExtendedTrustManager {
         this.expired = expired;
     }
 
-    /** In the authorities that the JDK comes with. Blocks while it reads them. */
+    /** Trusts the JDK's default CAs. Blocks while reading them. */
     public static Trust ofJdk() {
         return new Trust(manager(null), List.of());
     }
 
-    /** In these authorities, whatever their dates. */
+    /** Trusts these CAs, regardless of their dates. */
     public static Trust of(List<X509Certificate> authorities) {
         return of(authorities, List.of());
     }
 
-    /** In those of the authorities that are not among the expired. */
+    /** Trusts these CAs, except for the expired ones. */
     static Trust of(List<X509Certificate> authorities, List<X509Certificate> expired) {
         List<X509Certificate> valid =
                 authorities.stream().filter(one -> !expired.contains(one)).toList();
@@ -96,9 +96,9 @@ public final class Trust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Why a server with this chain is refused, under whichever name; empty when it is not.
+     * Why a server with this chain is rejected, regardless of its host name; empty if it is accepted.
      *
-     * @param trusted what the refusal of an unknown issuer calls these authorities
+     * @param trusted how to refer to these CAs if the issuer is unknown
      */
     Optional<String> refusalOfServer(List<X509Certificate> chain, String trusted) {
         X509Certificate[] links = chain.toArray(X509Certificate[]::new);
@@ -106,7 +106,7 @@ public final class Trust extends X509ExtendedTrustManager {
                 .map(RefusedCertificateException::why);
     }
 
-    /** With the expired ones: a caller shows only a certificate that is asked for, and should hear why it is refused. */
+    /** Includes expired CAs. A caller presents only a certificate from a listed CA, and should learn why it is rejected. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return Stream.concat(jdk == null ? Stream.empty() : Stream.of(jdk.getAcceptedIssuers()), expired.stream())
