@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Somebody who proves it by a token, a client certificate or a JWT. Exactly one of these is named.
+ * An account, which authenticates with exactly one of a token, a client certificate or a JWT.
  *
- * @param sha256 of the token, in hex digits; or null
- * @param commonName of the certificate's subject; or null
- * @param jwtSubject the claim {@code sub} of the identity provider's JWTs; or null
+ * @param sha256 the token's hash in hex, or null
+ * @param commonName the common name of the certificate's subject, or null
+ * @param jwtSubject the {@code sub} claim of the identity provider's JWTs, or null
  * @param expires null for never
- * @param revoked such an account stays in the file: without the last one the node would let everybody in
- * @param changedBy who created or revoked it, in their own words, for the audit trail; null when nobody said
+ * @param revoked whether it is revoked. It then stays in the file, because a node without accounts would admit everyone
+ * @param changedBy who created or revoked it, as self-reported for the audit trail; null if unknown
  */
 public record Account(
         String name,
@@ -30,7 +30,7 @@ public record Account(
     private static final int RETIRED_STEM = 40;
     private static final int RETIRED_DIGITS = 8;
 
-    /** @throws IllegalArgumentException when a part is not as it must be */
+    /** @throws IllegalArgumentException if a field is invalid */
     public Account {
         Objects.requireNonNull(rights, "rights");
         if (name == null || !NAME.matcher(name).matches()) {
@@ -48,7 +48,7 @@ public record Account(
         sha256 = sha256 == null ? null : sha256.toLowerCase(Locale.ROOT);
     }
 
-    /** An account of a token or a certificate. */
+    /** Creates an account that uses a token or a certificate. */
     public Account(
             String name,
             String sha256,
@@ -64,12 +64,12 @@ public record Account(
         return new Account(name, sha256, commonName, jwtSubject, rights, expires, true, who);
     }
 
-    /** This account of a certificate or JWT subject, once another has taken its name. */
+    /** A revoked and renamed copy, which keeps the common name or JWT subject after another account has taken the name. */
     Account retired() {
         return new Account(retiredName(), sha256, commonName, jwtSubject, rights, expires, true, changedBy);
     }
 
-    /** The name of {@link #retired}. It differs from one common name or JWT subject to the next. */
+    /** The name of the {@link #retired} copy, which includes a hash of the common name or JWT subject. */
     public String retiredName() {
         String proof = commonName != null ? "CN=" + commonName : "sub=" + jwtSubject;
         return name.substring(0, Math.min(name.length(), RETIRED_STEM)) + ".revoked-"

@@ -44,7 +44,7 @@ public final class Accounts {
         }
     }
 
-    /** In the order of their names. */
+    /** All accounts, sorted by name. */
     public List<Account> all() {
         return List.copyOf(byName.values());
     }
@@ -53,7 +53,7 @@ public final class Accounts {
         return byName.isEmpty();
     }
 
-    /** Null when there is none. */
+    /** The account with this name, or null. */
     public Account named(String name) {
         return byName.get(name);
     }
@@ -63,17 +63,17 @@ public final class Accounts {
         return byHash.get(new Hash(sha256));
     }
 
-    /** The account of a certificate that an authority vouches for, null when there is none. */
+    /** The account for a trusted certificate's common name, or null. */
     public Account ofCertificate(String commonName) {
         return byCommonName.get(commonName);
     }
 
-    /** The account of a JWT that the identity provider has signed, null when there is none. */
+    /** The account for a verified JWT's subject, or null. */
     public Account ofJwtSubject(String subject) {
         return byJwtSubject.get(subject);
     }
 
-    /** These and that one, in place of one of the same name. */
+    /** A copy with the account added, replacing any account of the same name. */
     public Accounts with(Account account) {
         Map<String, Account> all = new TreeMap<>(byName);
         all.put(account.name(), account);
@@ -81,8 +81,8 @@ public final class Accounts {
     }
 
     /**
-     * As {@link #with}, but a common name or JWT subject that the replaced account had stays, in a revoked account of its own. Without
-     * one, its certificate could pass for a new node's, and its JWTs would get the rights that they claim.
+     * Like {@link #with}, but keeps the replaced account's common name or JWT subject in a separate, revoked account. Otherwise its
+     * certificate could be mistaken for a new node's, and its JWTs would get the rights that they claim.
      */
     public Accounts withSuccessor(Account account) {
         Map<String, Account> all = new TreeMap<>(byName);
@@ -97,7 +97,7 @@ public final class Accounts {
         return new Accounts(all.values());
     }
 
-    /** The same for the same accounts, however their files are laid out and whoever wrote them. */
+    /** A checksum of the accounts that ignores the file's formatting and who changed them. */
     public String digest() {
         List<Account> unsigned = byName.values().stream()
                 .map(one -> new Account(
@@ -113,7 +113,7 @@ public final class Accounts {
         return Tokens.sha256(AccountsCodec.encode(new Accounts(unsigned))).substring(0, DIGEST_DIGITS);
     }
 
-    /** Compared in constant time. The place in the table depends on the hash alone, which tells nothing of a token. */
+    /** A token's hash, compared in constant time. The map's bucket depends only on the hash, which reveals nothing about the token. */
     private static final class Hash {
         private final byte[] bytes;
 

@@ -60,9 +60,9 @@ public final class AccountsCodec {
     }
 
     /**
-     * Reads a file's text.
+     * Parses an accounts file.
      *
-     * @throws IllegalArgumentException with what is wrong, as the end of a sentence about the file
+     * @throws IllegalArgumentException if it is invalid; the message is a clause that ends a sentence about the file
      */
     public static Accounts decode(String text) {
         JsonNode root = tree(text);

@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The audit trail: lines of the logger {@value #LOGGER}, each one JSON object in ASCII, so that nobody's text can end a line or pass
- * for another member. Refusals are limited in number, for anybody can cause them. Callable from any thread.
+ * Writes the audit trail to the logger {@value #LOGGER}. Each line is one JSON object in ASCII, so user input cannot forge a line or a
+ * field. Refusals are rate-limited, because anyone can cause them. Callable from any thread.
  */
 public final class Audit {
     public static final String LOGGER = "kvorum.audit";
 
     static final int MAX_REFUSALS = 100;
-    /** Fewer, so that one source cannot hide the others. */
+    /** A lower limit for each source, so that one cannot crowd out the others. */
     static final int MAX_OF_A_SOURCE = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
@@ -39,18 +39,18 @@ public final class Audit {
     }
 
     /**
-     * Writes what has happened.
+     * Logs an event.
      *
-     * @param facts names and values in turns; a null value is left out
+     * @param facts alternating names and values; null values are omitted
      */
     public static void event(String event, Object... facts) {
         write(event, null, facts);
     }
 
     /**
-     * Writes that somebody was refused, unless there were too many such lines in this minute.
+     * Logs a refusal, unless this minute's limit has been reached.
      *
-     * @param source the IP address
+     * @param source the caller's IP address
      * @param facts as for {@link #event}
      */
     public synchronized void refused(String source, Object... facts) {
@@ -63,7 +63,7 @@ public final class Audit {
         }
     }
 
-    /** Once a minute is over, tells how many of its refusals were left out. To be called now and then. */
+    /** Once a minute has passed, logs how many of its refusals were omitted. Call this periodically. */
     public synchronized void closePeriod() {
         if (clock.nanoTime() - periodNanos < PERIOD_NANOS) {
             return;

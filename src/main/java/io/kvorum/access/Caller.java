@@ -11,17 +11,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Who sent a request. What it refuses depends on the key's name alone, so no refusal tells whether a key exists.
+ * The sender of a request, with its rights. Access checks use only the key's name, so a refusal never reveals whether a key exists.
  *
- * @param name of the account, subject of a JWT that has none, or id of the node; null for nobody
+ * @param name the account's name, the subject of a JWT without an account, or the node's id; null if anonymous
  */
 public record Caller(Kind kind, String name, Rights rights) {
-    /** Who proved nothing, where nothing is asked. */
+    /** An anonymous caller with all rights, where authentication is not required. */
     public static final Caller ANYBODY = new Caller(Kind.NOBODY, null, Rights.ALL);
-    /** Who is not known, or not yet. */
+    /** A caller without rights, who is unknown or not yet authenticated. */
     public static final Caller NOBODY = new Caller(Kind.NOBODY, null, Rights.NONE);
 
-    /** How somebody proved who they are. */
+    /** How the caller authenticated. */
     public enum Kind {
         NOBODY,
         TOKEN,
@@ -30,7 +30,7 @@ public record Caller(Kind kind, String name, Rights rights) {
         NODE
     }
 
-    /** A node on a route that is for nodes. */
+    /** A node that calls an internal route. */
     public static Caller node(String id) {
         return new Caller(Kind.NODE, id, Rights.ALL);
     }
@@ -39,7 +39,7 @@ public record Caller(Kind kind, String name, Rights rights) {
         return kind != Kind.NOBODY && kind != Kind.NODE;
     }
 
-    /** Refuses with FORBIDDEN what the caller may not do to this key. */
+    /** Throws FORBIDDEN unless the caller may perform the operation on this key. */
     public void require(Operation operation, String key) {
         if (operation.isWrite() && !rights.mayWrite(key)) {
             throw lacks(Rights.WRITE, " for this key; " + reach(Rights.WRITE, rights.write()));
@@ -50,9 +50,9 @@ public record Caller(Kind kind, String name, Rights rights) {
     }
 
     /**
-     * Refuses with FORBIDDEN a write whose answer may show what others wrote, unless the caller may read the key.
+     * Throws FORBIDDEN if a write's response could reveal stored data and the caller may not read the key.
      *
-     * @param conflicts where siblings are kept, the answer to any write shows them
+     * @param conflicts the conflict policy. With siblings, the response to any write shows them
      */
     public void requireSight(String key, RequestOptions options, ConflictPolicy conflicts) {
         if (!rights.mayRead(key)
@@ -100,7 +100,7 @@ public record Caller(Kind kind, String name, Rights rights) {
     }
 
     /**
-     * The refusal for want of a right.
+     * Creates the error for a missing right.
      *
      * @param more the rest of the sentence
      */

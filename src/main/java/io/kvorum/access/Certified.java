@@ -1,12 +1,12 @@
 package io.kvorum.access;
 
 /**
- * What the certificate of a caller says, for which an authority vouches.
+ * The identity in a caller's trusted certificate.
  *
- * @param subject in full, for messages
- * @param commonName of its subject; null when it has none, or several
- * @param isOfNode whether the cluster's own authority made it for a server too. A node's is, but a client's may be as well
- * @param hasHosts whether it has a host among its subject alternative names
- * @param notAfterMillis when it ends, which a connection may outlast
+ * @param subject the full subject, for messages
+ * @param commonName the subject's common name; null if it has none or several
+ * @param isOfNode whether a cluster CA issued it for server use too. This holds for nodes, but may also hold for a client
+ * @param hasHosts whether its subject alternative names include a host
+ * @param notAfterMillis when it expires, which may happen while a connection is open
  */
 public record Certified(String subject, String commonName, boolean isOfNode, boolean hasHosts, long notAfterMillis) {}

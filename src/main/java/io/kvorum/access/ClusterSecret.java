@@ -9,9 +9,9 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A secret that all nodes of a cluster have. It never leaves this class: what travels is signed by it. Callable from any thread. */
+/** A secret that all nodes of a cluster share. It never leaves this class; only signatures are sent. Callable from any thread. */
 public final class ClusterSecret {
-    /** Whoever has seen one signed call can try secrets at leisure, so a password does not do. */
+    /** A password would be too weak, because one captured signature allows offline guessing. */
     private static final int MIN_LENGTH = 32;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -28,9 +28,9 @@ public final class ClusterSecret {
     }
 
     /**
-     * The secrets of a file, one on each line; the first signs, all are taken. A line that begins with # is a comment.
+     * Parses a file with one secret per line. The first is used for signing, and all are accepted. Lines that begin with # are comments.
      *
-     * @throws IllegalArgumentException with what is wrong, as the end of a sentence about the file
+     * @throws IllegalArgumentException if the file is invalid; the message is a clause that ends a sentence about it
      */
     public static List<ClusterSecret> parse(String text) {
         List<String> lines = text.lines()

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells how long a node that was let go still hands over. A node calls every member twice a second, and one that has left for as
- * long as it wants key ranges or votes of it. So the handover is over once this node has not called it for a while. Callable from
+ * Tracks whether a removed node is still handing over its data. A node calls every member twice a second, and keeps calling a removed node
+ * while it needs key ranges or votes from it. The handover is therefore over once this node has not called it for a while. Callable from
  * any thread.
  */
 public final class Handovers {
@@ -15,13 +15,13 @@ public final class Handovers {
     private final long graceNanos;
     private final Map<String, Long> calledNanos = new ConcurrentHashMap<>();
 
-    /** @param graceMillis how long the other may go on after the last call: its clients' requests are to end well */
+    /** @param graceMillis how long the removed node may continue after the last call, so that its clients' requests can finish */
     public Handovers(Clock clock, long graceMillis) {
         this.clock = clock;
         this.graceNanos = TimeUnit.MILLISECONDS.toNanos(graceMillis);
     }
 
-    /** This node calls that one. */
+    /** Records a call from this node to the given one. */
     public void calls(String node) {
         calledNanos.put(node, clock.nanoTime());
     }

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What somebody may do. Files and claims write each right as a word: {@code read:PREFIX}, {@code write:PREFIX}, {@code monitor},
- * {@code admin}. The empty prefix stands for all keys.
+ * A caller's permissions. Files and JWT claims write each as a word: {@code read:PREFIX}, {@code write:PREFIX}, {@code monitor} or
+ * {@code admin}. The empty prefix means all keys.
  *
- * @param read prefixes of the keys that may be read and listed; in the order of keys, and none begins with another
- * @param write prefixes of the keys that may be put, deleted and given an end; likewise
- * @param monitor may see the cluster: health in detail, members, metrics
- * @param admin may change the members, and see them
+ * @param read the prefixes of the keys that may be read and listed, in key order and without overlaps
+ * @param write likewise, for the keys that may be written, deleted or given a TTL
+ * @param monitor whether the caller may see detailed health, members and metrics
+ * @param admin whether the caller may change the members, which includes monitoring
  */
 public record Rights(List<String> read, List<String> write, boolean monitor, boolean admin) {
     public static final String READ = "read";
@@ -40,7 +40,7 @@ public record Rights(List<String> read, List<String> write, boolean monitor, boo
         return List.copyOf(kept);
     }
 
-    /** Whether the word names a right. Half a character is no prefix: lists go by bytes, and it has none. */
+    /** Whether the word is a valid right. A prefix must not contain a lone surrogate, because listings compare UTF-8 bytes. */
     public static boolean isOne(String word) {
         boolean isOfKeys = word.startsWith(READ + ":") || word.startsWith(WRITE + ":");
         return word.equals(MONITOR)
@@ -48,7 +48,7 @@ public record Rights(List<String> read, List<String> write, boolean monitor, boo
                 || (isOfKeys && UTF_8.newEncoder().canEncode(word));
     }
 
-    /** The rights among these words; others give none. */
+    /** Parses the rights among these words, and ignores all other words. */
     public static Rights of(List<String> words) {
         return new Rights(
                 prefixes(READ, words), prefixes(WRITE, words), words.contains(MONITOR), words.contains(ADMIN));
@@ -61,7 +61,7 @@ public record Rights(List<String> read, List<String> write, boolean monitor, boo
                 .toList();
     }
 
-    /** What {@link #of} reads as these. */
+    /** These rights as the words that {@link #of} parses. */
     public List<String> words() {
         List<String> words = new ArrayList<>();
         read.forEach(prefix -> words.add(READ + ":" + prefix));
@@ -89,7 +89,7 @@ public record Rights(List<String> read, List<String> write, boolean monitor, boo
         return false;
     }
 
-    /** The prefixes of just those keys that begin with this one and may be read, in the order of keys. */
+    /** The prefixes that cover exactly the readable keys under this prefix, in key order. */
     public List<String> readableUnder(String prefix) {
         return mayRead(prefix)
                 ? List.of(prefix)

@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a signed call from being taken twice. Each sending process numbers its calls, which overtake each other only a little, so
- * a window of bits behind the highest number is all there is to remember. Callable from any thread.
+ * Detects replays of signed calls. Each sending process numbers its calls, and they arrive only slightly out of order. A sliding window of
+ * bits below the highest number is therefore enough. Callable from any thread.
  */
 public final class SeenCalls {
-    /** The calls of some tens of seconds under full load. */
+    /** Enough for tens of seconds of calls under full load. */
     static final int WINDOW = 1 << 19;
 
     private final Clock clock;
     private final long keepNanos;
     private final Map<String, Window> bySender = new HashMap<>();
 
-    /** @param keepMillis after so long the calls of a silent sender are refused for their age, and need no memory */
+    /** @param keepMillis when to forget a silent sender, whose old calls are by then rejected for their age */
     public SeenCalls(Clock clock, long keepMillis) {
         this.clock = clock;
         this.keepNanos = TimeUnit.MILLISECONDS.toNanos(keepMillis);
     }
 
-    /** Whether the call surely comes for the first time; from now on it has come. */
+    /** Records a call, and returns whether it is certainly not a replay. */
     public synchronized boolean isFirst(String sender, long number) {
         long now = clock.nanoTime();
         if (!bySender.containsKey(sender)) {

@@ -5,21 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the recent failures of each source, and forgives them one by one as time goes by. Callable from any thread. */
+/** Counts each source's recent failures, and forgives them one at a time at a fixed rate. Callable from any thread. */
 public final class Strikes {
     static final int MAX_SOURCES = 10_000;
 
     private final Clock clock;
     private final int max;
     private final long strikeNanos;
-    /** When all will be forgiven; the source that failed last stands at the end. */
+    /** When each source's count returns to zero. The source that failed most recently is last. */
     private final Map<String, Long> clearNanos = new LinkedHashMap<>();
 
     /**
-     * Nobody has any.
+     * Creates a counter without any failures.
      *
-     * @param max that a source can have
-     * @param strikeMillis after so long one is forgiven
+     * @param max the highest count that a source can reach
+     * @param strikeMillis how long it takes to forgive one failure
      */
     public Strikes(Clock clock, int max, long strikeMillis) {
         this.clock = clock;
@@ -27,7 +27,7 @@ public final class Strikes {
         this.strikeNanos = TimeUnit.MILLISECONDS.toNanos(strikeMillis);
     }
 
-    /** Counts a failure; yields how many the source has with it. */
+    /** Records a failure, and returns the source's new count. */
     public synchronized int add(String source) {
         long now = clock.nanoTime();
         long left = Math.min(max * strikeNanos, left(clearNanos.remove(source), now) + strikeNanos);
@@ -38,7 +38,7 @@ public final class Strikes {
         return strikes(left);
     }
 
-    /** Whether the source has as many as it can have. */
+    /** Whether the source has reached the maximum count. */
     public synchronized boolean isOut(String source) {
         return strikes(left(clearNanos.get(source), clock.nanoTime())) == max;
     }

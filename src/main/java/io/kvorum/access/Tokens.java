@@ -9,16 +9,16 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Bearer tokens: 256 random bits, of which nodes keep the SHA-256 only. So many bits need neither salt nor a slow hash. */
+/** Bearer tokens of 256 random bits, of which nodes store only the SHA-256. With that much entropy, no salt or slow hash is needed. */
 public final class Tokens {
-    /** So that people and scanners for secrets know one when they see it. */
+    /** Makes tokens recognizable to people and to secret scanners. */
     private static final String PREFIX = "kvt_";
 
     private static final int BYTES = 32;
 
     private Tokens() {}
 
-    /** A new token, of entropy that is fit for secrets. */
+    /** Creates a token. The entropy source must be cryptographically secure. */
     public static String create(Entropy entropy) {
         ByteBuffer bits = ByteBuffer.allocate(BYTES);
         while (bits.hasRemaining()) {
@@ -27,12 +27,12 @@ public final class Tokens {
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bits.array());
     }
 
-    /** In hex digits, as {@code sha256sum} prints it. */
+    /** The text's hash in hex, as {@code sha256sum} prints it. */
     public static String sha256(String text) {
         return HexFormat.of().formatHex(newDigest().digest(text.getBytes(UTF_8)));
     }
 
-    /** For who hashes many, on one thread. */
+    /** A SHA-256 digest that one thread can reuse for many tokens. */
     public static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
