@@ -10,7 +10,7 @@ import io.kvorum.port.Clock;
  */
 @FunctionalInterface
 public interface Abandonment {
-    /** For a caller of which the node knows nothing. */
+    /** Used when the node cannot observe the caller. */
     Abandonment NEVER = () -> null;
 
     /** Why the write counts as abandoned; null while its caller is waiting. */

@@ -12,16 +12,16 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The arithmetic of one add, and why it is refused.
+ * The arithmetic of one add, and the reasons for rejecting it.
  *
  * @param min the lowest sum that may be stored
- * @param max the highest one
+ * @param max the highest sum that may be stored
  */
 public record Addition(long amount, long min, long max) {
-    /** The member of a refusal that tells in how many seconds the key expires. */
+    /** The field of a rejection that gives the seconds until the key expires. */
     public static final String RETRY_AFTER = "retryAfter";
 
-    /** Room for 19 digits with a sign, zeros in front and white space. Longer values are not even decoded. */
+    /** Room for 19 digits, a sign, leading zeros and whitespace. Longer values are not decoded at all. */
     public static final int LONGEST_NUMBER = 64;
 
     /** @throws KvorumException INVALID_REQUEST when no sum could lie within the bounds */
@@ -33,7 +33,7 @@ public record Addition(long amount, long min, long max) {
         }
     }
 
-    /** Of a request that {@link WriteRequest#isAdd is an add}. */
+    /** Reads the amount and bounds of a request that {@link WriteRequest#isAdd is an add}. */
     public static Addition of(RequestOptions options) {
         Long min = options.get(RequestFields.MIN);
         Long max = options.get(RequestFields.MAX);
@@ -41,7 +41,7 @@ public record Addition(long amount, long min, long max) {
                 options.get(RequestFields.ADD), min == null ? Long.MIN_VALUE : min, max == null ? Long.MAX_VALUE : max);
     }
 
-    /** The number that the add makes of this value, which is null when the key has none; empty when the add is refused. */
+    /** The result of adding to this value, where null counts as 0. Empty if the add is rejected. */
     public OptionalLong sum(Sibling valueOrNull) {
         OptionalLong number = number(valueOrNull);
         if (number.isEmpty() || overflows(number.getAsLong())) {

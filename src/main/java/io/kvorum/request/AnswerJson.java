@@ -22,18 +22,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * Answers to reads and writes as JSON, the same over HTTP and the event bus:
+ * Encodes the answers to reads and writes as JSON, for both HTTP and the event bus:
  *
  * <pre>{"key","value" | "valueBase64",["contentType"],["expires"],"clock":{actor:n},"timestamp","context","replicas":{"n","required",
  * "asked","answered" | "acked","answeredBy" | "ackedBy","strict"}}</pre>
  *
- * <p>The event bus and batches have no headers, so there an answer about one value has the member {@code etag} too.
+ * <p>The event bus and batches have no headers, so there an answer with one value also has the member {@code etag}.
  *
- * <p>A context covers all siblings of the key, so an answer that hands one out shows them all, in {@code siblings}
- * instead of {@code value}: a client that never saw a sibling must not replace it unawares.
+ * <p>A context covers all of a key's siblings, so an answer that includes one lists them all in {@code siblings} instead of {@code value}.
+ * Otherwise a client could replace a sibling that it never saw.
  */
 public final class AnswerJson {
-    // Pieces in the bytes that they are written as; looking at each letter every time would cost more than the numbers.
+    // These fragments are encoded in advance, because encoding them each time would cost more than writing the numbers.
     private static final byte[] KEY = ascii("{\"key\":\"");
     private static final byte[] EXPIRES = ascii(",\"expires\":\"");
     private static final byte[] CLOCK = ascii(",\"clock\":{");
@@ -43,20 +43,20 @@ public final class AnswerJson {
     private static final byte[] REPLICAS = ascii(",\"replicas\":");
     private static final byte[] END = ascii("}\n");
 
-    /** Bytes of a usual answer beside its key and value. */
+    /** The size of a typical answer without its key and value. */
     private static final int ENVELOPE = 448;
 
     private static final String ANSWERED = "answered";
     private static final String ACKED = "acked";
 
-    /** What answers rest on is mostly the same, and a third of an answer. */
+    /** Caches the encoded quorum result, which rarely varies and makes up a third of an answer. */
     private static final Map<Shown, byte[]> EVIDENCE = new ConcurrentHashMap<>();
 
     private static final int MAX_EVIDENCE = 1_000;
 
-    /** @param verb what the nodes have done */
+    /** @param verb "answered" or "acked" */
     private record Shown(QuorumResult quorumResult, String verb) {
-        /** The same, whatever becomes of the list in it. */
+        /** A copy with an immutable node list, which is safe to use as a cache key. */
         Shown kept() {
             List<String> kept = List.copyOf(quorumResult.nodes());
             return new Shown(
@@ -103,9 +103,9 @@ public final class AnswerJson {
     }
 
     /**
-     * A key that has a value, or several.
+     * Encodes a read that found one or more values.
      *
-     * @param context the token of the answer's state
+     * @param context the context token of the answer's state
      */
     public static byte[] found(ReadAnswer answer, String context) {
         return found(answer, context, null);
@@ -149,9 +149,9 @@ public final class AnswerJson {
     }
 
     /**
-     * A key without a value, as the event bus says it.
+     * Encodes a read that found no value, for the event bus.
      *
-     * @param context null when nothing was ever seen of the key
+     * @param context null if no write of the key is known
      */
     public static byte[] absent(ReadAnswer answer, String context) {
         FastJson json = begin(answer.key(), 0);
@@ -162,7 +162,7 @@ public final class AnswerJson {
     /**
      * The failure of a read that found no value.
      *
-     * @param context null when nothing was ever seen of the key
+     * @param context null if no write of the key is known
      */
     public static KvorumException notFound(ReadAnswer answer, String context) {
         Map<String, Object> facts = new TreeMap<>();
@@ -179,7 +179,7 @@ public final class AnswerJson {
     /**
      * The failure of a write whose condition does not hold.
      *
-     * @param standing the state of the key that it was held against
+     * @param standing the key's state against which the condition was checked
      */
     public static KvorumException conditionFailed(ReadAnswer standing) {
         Map<String, Object> facts = new TreeMap<>();
@@ -198,7 +198,7 @@ public final class AnswerJson {
                 facts);
     }
 
-    /** What a read's answer rests on, as facts of a problem document. */
+    /** A read's quorum result, as facts for a problem document. */
     private static Map<String, Object> quorumResult(QuorumResult quorumResult) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("n", quorumResult.n());
@@ -300,7 +300,7 @@ public final class AnswerJson {
         json.put(']');
     }
 
-    /** The member {@code expires}, when the value has an end. */
+    /** Writes the member {@code expires} if the value has an expiry time. */
     static void putExpires(FastJson json, long millis) {
         if (millis != Expiry.NEVER_MILLIS) {
             putText(json, EXPIRES, ExpiryText.moment(millis));
@@ -313,7 +313,7 @@ public final class AnswerJson {
         json.put('}');
     }
 
-    /** The member {@code timestamp}, behind others. */
+    /** Writes the member {@code timestamp}, with a leading comma. */
     static void putTimestamp(FastJson json, HybridTimestamp timestamp) {
         json.put(TIMESTAMP);
         FastLineWriter.putTimestamp(json, timestamp);
@@ -322,7 +322,7 @@ public final class AnswerJson {
 
     private static byte[] end(FastJson json, String contextOrNull, String etagOrNull, Shown shown) {
         if (contextOrNull != null) {
-            // URL-safe base64: no letter of it needs an escape.
+            // The token is URL-safe base64, so it needs no escaping.
             json.put(CONTEXT);
             json.put(ascii(contextOrNull));
             json.put('"');
@@ -335,7 +335,7 @@ public final class AnswerJson {
         return endLine(json);
     }
 
-    /** Closes the object, as a line of its own. */
+    /** Closes the object and ends the line. */
     static byte[] endLine(FastJson json) {
         json.put(END);
         return json.toBytes();

@@ -8,26 +8,26 @@ import io.kvorum.version.WriteId;
 import java.util.function.Function;
 
 /**
- * What a write with an id says about this one attempt of it.
+ * The fields that describe one attempt of a write with an id.
  *
- * @param done the client's calls to the key that were born up to this time have ended; null if it does not say
- * @param first whether no other attempt had been sent when this one left
- * @param window null if even a plain write has to run as a round
+ * @param done the client has finished all its calls to the key whose ids have timestamps up to this one; null if not given
+ * @param first whether no other attempt had been sent before this one
+ * @param window the time range in which the attempt may apply; null if even a plain write must run as a round
  */
 public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window window) {
     /** The response header with the cluster's time, in milliseconds since 1970. Only a node that accepts ids sends it. */
     public static final String TIME_HEADER = "X-Kvorum-Time";
     /** The field of a problem document that is {@code false} when no further attempt can find out the outcome. */
     public static final String REPEATABLE = "repeatable";
-    /** A node waits this long for an attempt whose time has not come yet, and refuses one that is further ahead. */
+    /** A node waits up to this long for an attempt that is dated in the future, and rejects one that is further ahead. */
     public static final long MAX_AHEAD_MILLIS = 1_000;
 
     private static final int MAX_SHOWN = 120;
 
     /**
-     * Null for a write without an id.
+     * Reads the attempt from a write's options; returns null for a write without an id.
      *
-     * @throws KvorumException INVALID_REQUEST when the options contradict each other
+     * @throws KvorumException INVALID_REQUEST if the options contradict each other
      */
     public static Attempt of(RequestOptions options) {
         WriteId id = options.get(RequestFields.ID);
@@ -70,12 +70,12 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         return new KvorumException(FailureCode.INVALID_REQUEST, detail);
     }
 
-    /** Whether another attempt may find out more than this failure tells. */
+    /** Whether another attempt could still determine the outcome after this failure. */
     public static boolean isRepeatable(KvorumException failure) {
         return !Boolean.FALSE.equals(failure.facts().get(REPEATABLE));
     }
 
-    /** Whatever this attempt writes has a later timestamp. */
+    /** A lower bound on the timestamp of whatever this attempt writes. */
     public HybridTimestamp notBefore() {
         return window == null ? id.birth() : window.from();
     }

@@ -1,14 +1,16 @@
 package io.kvorum.request;
 
 /**
- * The answer to a read with its value behind the JSON instead of in it, so that neither side has to escape, encode or parse the value:
+ * A read response with the value after the JSON instead of inside it, so that neither side has to escape, encode or parse it:
  *
  * <pre>{"key":"logo","bytes":9000,"contentType":"image/png","clock":…}
  * …9000 bytes…</pre>
  *
- * <p>The first line is the answer of {@link AnswerJson}, with {@code bytes} in place of the value, and {@code "json":true} for a document.
- * The bare value would not do for a client that reports the whole answer. Clients ask for this form by its media type, and take JSON too:
- * nodes send that for small values and for siblings, and before 0.5.0 for all.
+ * <p>The first line is the answer from {@link AnswerJson}, with {@code bytes} in place of the value, and {@code "json":true} for a JSON
+ * value. The bare value would not suffice for a client that reports the whole answer.
+ *
+ * <p>Clients request this format by its media type, but must also accept JSON. Nodes send JSON for small values and siblings, and before
+ * 0.5.0 for everything.
  */
 public final class DetachedForm {
     public static final String SUBTYPE = "vnd.kvorum.detached";
@@ -20,7 +22,7 @@ public final class DetachedForm {
     public static final String BYTES = "bytes";
     public static final String JSON = "json";
 
-    /** A shorter value costs less in JSON than the line costs a client's parser. */
+    /** For a shorter value, embedding it in JSON is cheaper than having the client parse a separate line. */
     public static final int MIN_BYTES = 8 * 1024;
 
     private DetachedForm() {}

@@ -1,10 +1,10 @@
 package io.kvorum.request;
 
 /**
- * What a list with a delimiter shows: the keys directly in a directory, and one prefix for each subdirectory. All keys of a
- * subdirectory follow each other in the order of keys, and its prefix sorts where they begin.
+ * The scope of a listing with a delimiter: the keys directly in a directory, and one prefix for each subdirectory. A subdirectory's keys
+ * are contiguous in key order, and its prefix sorts at their start.
  *
- * @param prefix as the client gave it; delimiters inside it separate nothing
+ * @param prefix the prefix as the client gave it; delimiters inside it are ignored
  * @param delimiter not empty
  */
 public record Directory(String prefix, String delimiter) {
@@ -14,7 +14,7 @@ public record Directory(String prefix, String delimiter) {
         return delimiter == null ? null : new Directory(ListRequest.prefix(options), delimiter);
     }
 
-    /** The key up to and including its first delimiter behind the prefix; null when it has none, or lies outside the directory. */
+    /** The key up to and including the first delimiter after the prefix; null if it has none, or is outside the directory. */
     public String subdirectoryOf(String key) {
         int at = key.startsWith(prefix) ? key.indexOf(delimiter, prefix.length()) : -1;
         return at < 0 ? null : key.substring(0, at + delimiter.length());

@@ -9,13 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What {@code If-Match} or {@code If-None-Match} names: any value, or those with one of these entity tags. The entity tag of a value is
- * its dot.
+ * The argument of {@code If-Match} or {@code If-None-Match}: a wildcard or a list of entity tags. A value's entity tag is its dot.
  *
- * <p>RFC 9110 lets no weak tag match in {@code If-Match}. Here it does: a proxy that compresses an answer makes its tag weak, and the
- * tag still names exactly one write.
+ * <p>Contrary to RFC 9110, weak tags match in {@code If-Match}. A proxy that compresses a response weakens its tag, but the tag still
+ * identifies exactly one write.
  *
- * @param tags without their quotes; empty for any value
+ * @param tags the tags without quotes; empty for the wildcard
  */
 public record ETags(List<String> tags) {
     public static final ETags ANY = new ETags(List.of());
@@ -41,7 +40,7 @@ public record ETags(List<String> tags) {
         return value.dot().toString();
     }
 
-    /** Whether it names this value, which is null when the key has none. */
+    /** Whether the value matches. Null, for a key without a value, never does. */
     public boolean names(Sibling valueOrNull) {
         return valueOrNull != null && (tags.isEmpty() || tags.contains(of(valueOrNull)));
     }
@@ -56,10 +55,10 @@ public record ETags(List<String> tags) {
     }
 
     /**
-     * Reads {@code If-None-Match}. Without quotes only a dot is taken for a tag: a word like {@code true} would match no value, and so
-     * let every write through.
+     * Parses {@code If-None-Match}. An unquoted tag must be a write's dot, because a word like {@code true} would match nothing and let
+     * every write through.
      *
-     * @throws KvorumException INVALID_REQUEST when the text is malformed or names nothing
+     * @throws KvorumException INVALID_REQUEST if the text is malformed or empty
      */
     public static ETags ofIfNoneMatch(String text) {
         return parse("If-None-Match", text, false);
@@ -101,7 +100,7 @@ public record ETags(List<String> tags) {
         return ANY;
     }
 
-    /** Whether it is one tag as nodes make them. Each compare-and-set reads that several times, and the patterns are slow. */
+    /** A fast check for a single tag in the nodes' own format. Each compare-and-set parses its tag several times, and regexes are slow. */
     private static boolean isUsual(String tag) {
         int colon = tag.indexOf(':');
         boolean usual = colon > 0 && colon < tag.length() - 1 && tag.length() <= LONGEST_TAG;
@@ -127,7 +126,7 @@ public record ETags(List<String> tags) {
                         + (text.isBlank() ? "an empty value" : found));
     }
 
-    /** As a header has it. */
+    /** Formats the tags as a header value. */
     @Override
     public String toString() {
         return tags.isEmpty() ? STAR : "\"" + String.join("\", \"", tags) + "\"";

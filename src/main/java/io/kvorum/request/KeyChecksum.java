@@ -5,8 +5,8 @@ import java.util.HexFormat;
 import java.util.zip.CRC32;
 
 /**
- * Lets a node notice that a proxy has changed the key in a path, as one does that makes {@code b} of {@code a/../b}. It travels in a
- * header, which older nodes ignore. The key itself might not fit there.
+ * Lets a node detect that a proxy has changed the key in a path, for example from {@code a/../b} to {@code b}. The checksum is sent in a
+ * header, which older nodes ignore. The key itself might not fit in a header.
  */
 public final class KeyChecksum {
     public static final String HEADER = "X-Kvorum-Key-Checksum";

@@ -22,7 +22,7 @@ public final class KnownVersions {
     private final Map<Long, Integer> indexes;
     private final String upTo;
 
-    /** @param upToOrNull the last key to list, because the backup has not said what it knows of later ones */
+    /** @param upToOrNull the last key to list, because the backup has not sent the versions of later keys */
     public KnownVersions(long[] versions, String upToOrNull) {
         this.indexes = new HashMap<>(2 * versions.length);
         for (int i = 0; i < versions.length; i++) {
@@ -32,7 +32,7 @@ public final class KnownVersions {
     }
 
     /**
-     * Computes a key's version. Backups store it, so another formula would cost each of them a full run.
+     * Computes a key's version. Backups store versions, so changing the formula would force a full backup everywhere.
      *
      * @param dots the hash of the record's dots
      */

@@ -8,32 +8,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A key in a list, or the prefix of a subdirectory.
+ * A key in a listing, or the prefix of a subdirectory.
  *
- * @param values what is said of its value, or of those of all siblings, the latest first
- * @param versioned all that is known of the key, where values are wanted; else null
- * @param isPrefix whether it stands for all keys that begin with {@code key}, see {@link Directory}
- * @param version see {@link KnownVersions}; 0 in a list without them
- * @param source in a list with versions, the record that the values were read from; else null
+ * @param values the metadata of its value or siblings, newest first
+ * @param versioned the key's full state if values were requested, otherwise null
+ * @param isPrefix whether it represents all keys that begin with {@code key}; see {@link Directory}
+ * @param version see {@link KnownVersions}; 0 in a listing without versions
+ * @param source in a listing with versions, the record that the values were read from; otherwise null
  */
 public record ListEntry(
         String key, List<ListedValue> values, Versioned versioned, boolean isPrefix, long version, Record source) {
-    /** A key. */
+    /** Creates an entry for a key, without a version. */
     public ListEntry(String key, List<ListedValue> values, Versioned versioned) {
         this(key, values, versioned, false, 0, null);
     }
 
-    /** A subdirectory. */
+    /** Creates an entry for a subdirectory. */
     public static ListEntry ofPrefix(String prefix) {
         return new ListEntry(prefix, List.of(), null, true, 0, null);
     }
 
-    /** This entry as a backup gets it. */
+    /** A copy with the version and source record that a backup needs. */
     public ListEntry withVersion(long computed, Record readFrom) {
         return new ListEntry(key, values, versioned, isPrefix, computed, readFrom);
     }
 
-    /** Bytes of all its values. */
+    /** The total size of the entry's values. */
     public long valueBytes() {
         long bytes = 0;
         for (ListedValue value : values) {
@@ -43,9 +43,9 @@ public record ListEntry(
     }
 
     /**
-     * An entry for a key that was read.
+     * Creates an entry from a key's state.
      *
-     * @param withValues whether they are wanted
+     * @param withValues whether to include the values
      */
     public static ListEntry of(String key, Versioned versioned, boolean withValues) {
         List<ListedValue> shown = new ArrayList<>(1);

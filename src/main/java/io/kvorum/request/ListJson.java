@@ -19,15 +19,15 @@ import java.util.function.BiConsumer;
 public final class ListJson {
     private static final String INCOMPLETE = "incomplete";
 
-    /** Bytes of a usual entry beside its key and value. */
+    /** The size of a typical entry without its key and value. */
     private static final int ENVELOPE = 128;
 
     private ListJson() {}
 
     /**
-     * A page.
+     * Encodes a page.
      *
-     * @param hasDelimiter whether the list has one, so that the page has {@code prefixes} even if there are none
+     * @param hasDelimiter whether the listing has a delimiter, in which case {@code prefixes} is included even if empty
      */
     public static byte[] page(ListAnswer page, boolean hasDelimiter) {
         int room = ENVELOPE;
@@ -90,7 +90,7 @@ public final class ListJson {
         return JsonLines.inOneLine(AnswerJson.endLine(json));
     }
 
-    /** How many keys there are. */
+    /** Encodes the response to a count. */
     public static byte[] count(long keys, boolean incomplete) {
         return JsonBytes.line(json -> {
             json.writeNumberField("count", keys);
@@ -98,7 +98,7 @@ public final class ListJson {
         });
     }
 
-    /** The line by which a stream says that some keys had too few replicas. */
+    /** The line that marks a streamed listing as incomplete, because some keys had too few replicas. */
     public static byte[] incompleteLine() {
         return JsonBytes.line(json -> mark(json, true));
     }
@@ -115,7 +115,7 @@ public final class ListJson {
                 + (entry.versioned() == null ? 0 : FastJson.capacityFor(entry.valueBytes()));
     }
 
-    /** The entry's object without its last brace. */
+    /** Writes the entry's object without its closing brace. */
     static void putOpen(FastJson json, ListEntry entry, BiConsumer<FastJson, Value> putValue) {
         AnswerJson.putKey(json, entry.key());
         if (entry.values().size() == 1) {

@@ -1,45 +1,44 @@
 package io.kvorum.request;
 
 /**
- * A client's question for a page of the keys that have a value.
+ * A client's request for a page of the keys that have a value.
  *
- * @param options of {@link Operation#LIST}
- * @param after only keys behind this one, which need not be there; null for all
- * @param limit the most keys, at least 1; a page may have fewer although there are more
+ * @param options the options of {@link Operation#LIST}
+ * @param after list only keys after this one, which need not exist; null for all
+ * @param limit the maximum number of keys, at least 1. A page may have fewer even if more follow
  * @param deadlineNanos on this node's monotonic clock
- * @param directory null without a delimiter. Its prefix is shorter than that of the options where the caller may read only a part of
- *     it. A subdirectory that {@code after} lies in is left out
+ * @param directory null without a delimiter. If the caller may read only part of the directory, the options have a longer prefix. A
+ *     subdirectory that contains {@code after} is omitted
  * @param known null unless the page is for a backup. Entries then have versions, and the known ones may lack their values
  */
 public record ListRequest(
         RequestOptions options, String after, int limit, long deadlineNanos, Directory directory, KnownVersions known) {
-    /** For a list that is no backup. */
+    /** Creates a request that is not for a backup. */
     public ListRequest(RequestOptions options, String after, int limit, long deadlineNanos, Directory directory) {
         this(options, after, limit, deadlineNanos, directory, null);
     }
 
-    /** For all that the options ask for. */
+    /** Creates a request whose directory follows from the options. */
     public ListRequest(RequestOptions options, String after, int limit, long deadlineNanos) {
         this(options, after, limit, deadlineNanos, Directory.of(options));
     }
 
-    /** What the keys begin with. */
     public String prefix() {
         return prefix(options);
     }
 
-    /** What the keys of a list with these options begin with. */
+    /** The key prefix in these options; empty if there is none. */
     public static String prefix(RequestOptions options) {
         String prefix = options.get(RequestFields.PREFIX);
         return prefix == null ? "" : prefix;
     }
 
-    /** Whether an answer is better than a failure when some keys have too few replicas. */
+    /** Whether to return a partial page instead of failing when some keys have too few replicas. */
     public boolean partial() {
         return options.has(RequestFields.PARTIAL);
     }
 
-    /** Whether the values are wanted too. */
+    /** Whether to include the values. */
     public boolean values() {
         return options.has(RequestFields.VALUES);
     }

@@ -3,10 +3,10 @@ package io.kvorum.request;
 import io.kvorum.version.HybridTimestamp;
 
 /**
- * What a list says of a value, without the value.
+ * A value's metadata in a listing.
  *
- * @param bytes its length
- * @param contentType as {@link io.kvorum.version.Value} has it
- * @param expiresMillis as {@link io.kvorum.version.Sibling} has it
+ * @param bytes the value's length
+ * @param contentType as in {@link io.kvorum.version.Value}
+ * @param expiresMillis as in {@link io.kvorum.version.Sibling}
  */
 public record ListedValue(HybridTimestamp timestamp, int bytes, String contentType, long expiresMillis) {}

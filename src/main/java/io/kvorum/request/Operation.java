@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What a client may do. */
+/** The operations that a client can request. */
 public enum Operation {
     GET("{\"key\": \"…\"}", null),
     PUT(
             "{\"key\": \"…\", \"value\": \"…\"}",
             "{\"value\": \"text or any other JSON\"} or {\"valueBase64\": \"…\"}, optionally with a \"context\" field"),
     DELETE("{\"key\": \"…\"}", "{\"context\": \"…\"}"),
-    /** Changes only when the value ends, or adds to it. */
+    /** Changes a value's expiry time, or adds to a counter. */
     PATCH("{\"key\": \"…\", \"ttl\": \"10m\"}", "{\"ttl\": \"10m\"}"),
-    /** Of all keys, not of one. */
+    /** Lists or counts keys. */
     LIST("{\"prefix\": \"…\"}", null),
     /** Follows the keys of a prefix, or one key. */
     WATCH("{\"prefix\": \"…\"}", null);
@@ -29,7 +29,7 @@ public enum Operation {
         this.bodyExample = bodyExample;
     }
 
-    /** An entry for each of the wanted operations, so that a new one needs no row anywhere else. */
+    /** Builds a map with an entry for each selected operation, so that adding an operation needs no change elsewhere. */
     public static <T> Map<Operation, T> table(Predicate<Operation> wanted, Function<Operation, T> entry) {
         Map<Operation, T> table = new EnumMap<>(Operation.class);
         for (Operation operation : values()) {
@@ -40,12 +40,12 @@ public enum Operation {
         return table;
     }
 
-    /** A good message on the event bus, which the refusal of a bad one shows. */
+    /** An example of a valid event bus message, for error messages. */
     public String messageExample() {
         return messageExample;
     }
 
-    /** The same for a body over HTTP; null for a read. */
+    /** An example of a valid HTTP body, for error messages; null for a read. */
     public String bodyExample() {
         return bodyExample;
     }

@@ -18,7 +18,7 @@ import java.util.Set;
  * "requestId":"…","retryable":false,"outcome":"unknown", facts…}</pre>
  */
 public final class ProblemJson {
-    /** Begins the {@code type} of each document, which tells it from the errors of proxies. */
+    /** The prefix of each document's {@code type}, which distinguishes it from a proxy's errors. */
     public static final String TYPE_PREFIX = "urn:kvorum:problem:";
 
     private static final Set<String> OWN =
@@ -27,9 +27,9 @@ public final class ProblemJson {
     private ProblemJson() {}
 
     /**
-     * The document.
+     * Encodes a failure.
      *
-     * @param requestId null when the request had none
+     * @param requestId null if the request had none
      * @param write whether the request may have changed something, so that its outcome matters
      */
     public static byte[] encode(KvorumException failure, String requestId, boolean write) {
@@ -56,7 +56,7 @@ public final class ProblemJson {
         });
     }
 
-    /** The facts among the members of a document, for a node that passes the failure of another one on. */
+    /** Extracts the facts from a problem document, so that a node can relay another node's failure. */
     public static Map<String, Object> facts(Map<String, Object> document) {
         Map<String, Object> facts = new LinkedHashMap<>(document);
         facts.keySet().removeAll(OWN);

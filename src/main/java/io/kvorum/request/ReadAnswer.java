@@ -4,17 +4,17 @@ import io.kvorum.version.ContextToken;
 import io.kvorum.version.Versioned;
 
 /**
- * What R replicas together know of a key.
+ * The result of reading a key from R replicas.
  *
- * @param versioned the merge of their answers; empty when none of them ever heard of the key
+ * @param versioned the merge of their answers; empty if none has a record of the key
  */
 public record ReadAnswer(String key, Versioned versioned, QuorumResult quorumResult) {
-    /** The context that goes with it; null when nothing was ever seen of the key. */
+    /** The answer's context token, or null if no write of the key is known. */
     public String contextOrNull() {
         return versioned.wasWritten() ? ContextToken.of(versioned).encode(key) : null;
     }
 
-    /** The same as a client is shown it at this time, see {@link Versioned#shownAt}. */
+    /** This answer as a client sees it at the given time; see {@link Versioned#shownAt}. */
     public ReadAnswer shownAt(long nowMillis) {
         return versioned.hasExpired(nowMillis) ? new ReadAnswer(key, versioned.shownAt(nowMillis), quorumResult) : this;
     }

@@ -9,7 +9,7 @@ import io.kvorum.quorum.QuorumLevel;
  * @param deadlineNanos on this node's monotonic clock
  */
 public record ReadRequest(String key, RequestOptions options, long deadlineNanos, Waits waits) {
-    /** One that nobody times. */
+    /** Creates a request whose waits are not timed. */
     public ReadRequest(String key, RequestOptions options, long deadlineNanos) {
         this(key, options, deadlineNanos, Waits.NONE);
     }

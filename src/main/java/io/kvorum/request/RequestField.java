@@ -9,31 +9,29 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * One thing that a client may say of a read, a write or a delete. It is a member of the event bus messages of its operations,
- * but for what is of HTTP only; where it stands elsewhere, its places tell. Immutable.
+ * The definition of one request field. Unless it is HTTP-only, it can appear in the event bus messages of its operations. Its places say
+ * where else it can appear. Immutable.
  *
- * @param <T> type of the value in code
+ * @param <T> the value's type in code
  */
 public final class RequestField<T> {
-    /** Where a field may stand beside the messages of the event bus. */
+    /** Where a field may appear, in addition to event bus messages. */
     public enum Place {
-        /** What follows {@code /kv/}. */
+        /** The path after {@code /kv/}. */
         PATH,
-        /** The query, which every operation may have whole, so that one set of options serves a program. */
+        /** The query. Operations accept each other's parameters, so that a program can use one set of options for all. */
         QUERY,
-        /** Only with its own operations, also in the query. It changes what a request does, so no other one may ignore it. */
+        /** Only with the field's own operations, even in the query. The field changes what a request does, so it must not be ignored. */
         OWN_OPERATIONS,
-        /** A header of HTTP; not for a field of the query. */
+        /** An HTTP header. A field cannot be both a header and a query parameter. */
         HEADER,
-        /**
-         * HTTP and nowhere else: it says how a body looks, and the event bus has none. A field stands here beside its other places.
-         */
+        /** Not on the event bus, because the field describes an HTTP body. Used in addition to the field's other places. */
         HTTP_ONLY,
-        /** The JSON object around a value, or that of a delete. */
+        /** The JSON body of a write or delete. */
         BODY,
         /**
-         * A write that another node coordinates: all that the coordinator of a write acts on stands here, or it would be lost
-         * on the way. Nodes refuse what they do not know there, which is one reason for {@link #since}.
+         * A write that is forwarded to another coordinator. Every field that a coordinator acts on needs this place, or forwarding would
+         * lose it. Nodes reject unknown forwarded fields, which is one reason for {@link #since}.
          */
         FORWARD
     }
@@ -69,7 +67,7 @@ public final class RequestField<T> {
         this.since = since;
         this.name = name;
         this.type = type;
-        // Asked for every option of every request, and an EnumSet answers with one bit.
+        // These sets are checked for every option of every request, and an EnumSet needs only a bit test.
         this.operations = EnumSet.noneOf(Operation.class);
         this.operations.addAll(operations);
         this.places = EnumSet.noneOf(Place.class);
@@ -77,7 +75,7 @@ public final class RequestField<T> {
         this.description = description;
     }
 
-    /** Its name wherever it stands but in headers. */
+    /** The field's name everywhere except in headers. */
     public String name() {
         return name;
     }
@@ -86,17 +84,17 @@ public final class RequestField<T> {
         return type.kind();
     }
 
-    /** The good values in words. */
+    /** The valid values in words. */
     public String range() {
         return type.range();
     }
 
-    /** What it says, and what holds when nobody says it. */
+    /** The field's meaning and default. */
     public String description() {
         return description;
     }
 
-    /** The header of HTTP that holds it, for example {@code X-Kvorum-Context}. */
+    /** The field's HTTP header, for example {@code X-Kvorum-Context}. */
     public String header() {
         return header;
     }
@@ -106,7 +104,7 @@ public final class RequestField<T> {
         return "X-Kvorum-" + Character.toUpperCase(words.charAt(0)) + words.substring(1);
     }
 
-    /** The level that all members must have reached before a client may say it: older ones would refuse or ignore it. */
+    /** The level that all members must have reached before a client may use the field. Older nodes would reject or ignore it. */
     public Level since() {
         return since;
     }
@@ -115,7 +113,7 @@ public final class RequestField<T> {
         return operations.contains(operation);
     }
 
-    /** @throws KvorumException INVALID_REQUEST when a request of this operation may not even ignore it */
+    /** @throws KvorumException INVALID_REQUEST if the operation neither uses the field nor may ignore it */
     void requireAllowedOn(Operation operation) {
         if (isIn(Place.OWN_OPERATIONS) && !isOn(operation)) {
             throw new KvorumException(
@@ -125,7 +123,7 @@ public final class RequestField<T> {
         }
     }
 
-    /** Whether messages of the event bus may have it that ask for this operation. */
+    /** Whether the field may appear in this operation's event bus messages. */
     public boolean isInMessage(Operation operation) {
         return isOn(operation) && !isIn(Place.HTTP_ONLY);
     }
@@ -135,10 +133,10 @@ public final class RequestField<T> {
     }
 
     /**
-     * What a text says, which has no types as JSON has them.
+     * Converts untyped text to the raw value that JSON would give for this field.
      *
-     * @param place where it was found, {@code QUERY} or {@code HEADER}
-     * @throws KvorumException INVALID_REQUEST when it is not of the field's kind
+     * @param place where the text was found, {@code QUERY} or {@code HEADER}
+     * @throws KvorumException INVALID_REQUEST if it is not of the field's kind
      */
     public Object said(Place place, String text) {
         return switch (kind()) {
@@ -164,7 +162,7 @@ public final class RequestField<T> {
         return type.reader().read(key, name, said);
     }
 
-    /** What a request says here, as another node is to read it; null when it says nothing. */
+    /** This field's value in a request, encoded for another node; null if it is not set. */
     public Object saidBy(WriteRequest request) {
         return write(request.key(), request.options());
     }

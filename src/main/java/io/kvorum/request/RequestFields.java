@@ -32,9 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The one table of what a client may say of a read, a write or a delete. HTTP routes, event bus routes and forwarded writes
- * take what stands here, refuse what does not, and hand the options on to whoever acts on them. The client sends each field under the name and in
- * the place that stand here.
+ * The table of all request fields. HTTP routes, event bus routes and forwarded writes accept these fields, reject any others, and pass the
+ * options on. The client also takes each field's name and place from this table.
  */
 public final class RequestFields {
     private static final RequestType<QuorumLevel> QUORUM = new RequestType<>(
@@ -273,7 +272,7 @@ public final class RequestFields {
             Level.PROMISE_FLOOR,
             "groups keys into `prefixes`");
 
-    /** The node that is asked deals with it alone, so it needs no level of its own. An older one refuses it as unknown. */
+    /** The receiving node handles this field alone, so it needs no level of its own. An older node rejects it as unknown. */
     public static final RequestField<String> FROM = new RequestField<>(
             "from", KEY_PART, Set.of(LIST), Set.of(QUERY), Level.LISTS_AND_EXPIRY, "starts at this key");
 
@@ -333,7 +332,7 @@ public final class RequestFields {
             RequestType.plain(Kind.FLAG, "`true` or `false`"),
             Set.of(GET, LIST, Operation.WATCH),
             Set.of(QUERY, HTTP_ONLY),
-            // What it turns on has a level; "false" asks for nothing new.
+            // The watch itself requires a level, but "false" needs nothing new.
             Level.RELEASED,
             "makes the GET a [WATCH](../develop/watch.md)");
 
@@ -356,10 +355,10 @@ public final class RequestFields {
     /** The fields that make a write conditional. Their headers are lists, which may come in several lines. */
     public static final List<RequestField<ETags>> CONDITIONS = List.of(IF_MATCH, IF_NONE_MATCH);
 
-    /** What a request is about, which is read by hand. */
+    /** The key and value fields, which are parsed separately. */
     private static final List<RequestField<?>> SUBJECT = List.of(KEY, VALUE, VALUE_BASE64, CONTENT_TYPE);
 
-    /** All else, which travels as {@link RequestOptions}. */
+    /** All other fields, which are carried as {@link RequestOptions}. */
     private static final List<RequestField<?>> OPTIONS = List.of(
             CONTEXT,
             IF_MATCH,
@@ -414,17 +413,17 @@ public final class RequestFields {
                 (key, tags) -> tags.toString());
     }
 
-    /** Every field, in the order of the documents; unmodifiable. */
+    /** An unmodifiable list of all fields, in the order of the documentation. */
     public static List<RequestField<?>> all() {
         return ALL;
     }
 
-    /** The options among the fields for which this holds, in their order; unmodifiable. */
+    /** An unmodifiable list of the matching options, in table order. */
     public static List<RequestField<?>> options(Predicate<RequestField<?>> wanted) {
         return OPTIONS.stream().filter(wanted).toList();
     }
 
-    /** The members of a JSON object that may hold the fields for which this holds. */
+    /** The names and kinds of the matching fields, as members of a JSON object. */
     public static Map<String, Kind> members(Predicate<RequestField<?>> wanted) {
         return ALL.stream()
                 .filter(wanted)

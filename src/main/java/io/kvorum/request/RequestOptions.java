@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** What a request says beside its key and value: options of {@link RequestFields} with their values. Immutable. */
+/** The options of a request: values for the {@link RequestFields} other than key and value. Immutable. */
 public final class RequestOptions {
     public static final RequestOptions NONE = new RequestOptions();
 
-    /** As many as an attempt of a write has. */
+    /** The number of fields in a write attempt. */
     private static final int USUAL_FIELDS = 4;
 
-    /** Fields and their values in turns. There are few: looking through them costs less than making a map. */
+    /** Alternating fields and values. There are so few that a linear search is cheaper than building a map. */
     private final Object[] said;
 
-    /** An option as its sender spelt it. */
+    /** An option's unparsed text. */
     private record Text(String text) {}
 
     private RequestOptions(Object... said) {
@@ -25,11 +25,11 @@ public final class RequestOptions {
     }
 
     /**
-     * Reads options from where they stand.
+     * Parses the options from one place in a request.
      *
-     * @param fields those that may stand there; one that says nothing about the operation is checked and left out
-     * @param said what was found in a field, null when it is not there
-     * @throws io.kvorum.failure.KvorumException when one breaks a rule
+     * @param fields the fields allowed there. One that does not apply to the operation is validated and then dropped
+     * @param said returns a field's raw value, or null if it is absent
+     * @throws io.kvorum.failure.KvorumException if an option is invalid
      */
     public static RequestOptions read(
             Operation operation, String key, List<RequestField<?>> fields, Function<RequestField<?>, Object> said) {
@@ -50,8 +50,8 @@ public final class RequestOptions {
         return length == 0 ? NONE : new RequestOptions(length == all.length ? all : Arrays.copyOf(all, length));
     }
 
-    /** What the request says here, null when it says nothing. */
-    @SuppressWarnings("unchecked") // a value is put in with the field that made it
+    /** The option's value, or null if it is not set. */
+    @SuppressWarnings("unchecked") // each value is stored with the field that parsed it
     public <T> T get(RequestField<T> field) {
         for (int i = 0; i < said.length; i += 2) {
             if (said[i] == field) {
@@ -61,22 +61,21 @@ public final class RequestOptions {
         return null;
     }
 
-    /** Whether the option is there, be it as a text. */
+    /** Whether the option is set, even as unparsed text. */
     public boolean says(RequestField<?> field) {
         return get(field) != null;
     }
 
-    /** Whether the request says nothing. */
     public boolean isEmpty() {
         return said.length == 0;
     }
 
-    /** Whether the flag is there and set. */
+    /** Whether the flag is present and true. */
     public boolean has(RequestField<Boolean> flag) {
         return Boolean.TRUE.equals(get(flag));
     }
 
-    /** The level that all members must have reached before a request may say all of this. */
+    /** The level that all members must have reached before a request may use these options. */
     public Level level() {
         Level level = Level.RELEASED;
         for (int i = 0; i < said.length; i += 2) {
@@ -86,20 +85,20 @@ public final class RequestOptions {
         return level;
     }
 
-    /** These and this one, instead of what was said there before; these alone when the value is null. */
+    /** A copy with this option set or replaced. A null value changes nothing. */
     public <T> RequestOptions with(RequestField<T> field, T value) {
         return value == null ? this : put(field, value);
     }
 
     /**
-     * As {@link #with}, for a client: the option is sent unchecked, as its {@code toString} spells it. Only {@link #written} can tell
-     * such an option, {@link #get} cannot.
+     * Like {@link #with}, but for a client: the value's {@code toString} is sent without validation. Read such an option only through
+     * {@link #written}, never through {@link #get}.
      */
     public RequestOptions withText(RequestField<?> field, Object value) {
         return value == null ? this : put(field, new Text(value.toString()));
     }
 
-    /** Each option as a node is to read it in a request for this key, in the order in which they were added. */
+    /** The options encoded for a request for this key, in insertion order. */
     public Map<RequestField<?>, Object> written(String key) {
         Map<RequestField<?>, Object> written = new LinkedHashMap<>();
         for (int i = 0; i < said.length; i += 2) {
@@ -109,7 +108,7 @@ public final class RequestOptions {
         return written;
     }
 
-    /** These without what they say here. */
+    /** A copy without this option. */
     public RequestOptions without(RequestField<?> field) {
         RequestOptions left = NONE;
         for (int i = 0; i < said.length; i += 2) {
@@ -118,7 +117,7 @@ public final class RequestOptions {
         return left;
     }
 
-    /** These and the others. */
+    /** Merges two sets of options, with the argument taking precedence. */
     public RequestOptions and(RequestOptions others) {
         if (isEmpty()) {
             return others;

@@ -18,19 +18,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What a client's request must obey, whether it came over HTTP or the event bus. Every refusal is a
- * {@link KvorumException} that says what was found and what is accepted. Immutable; callable from any thread.
+ * Validates clients' requests, over both HTTP and the event bus. Each rejection is a {@link KvorumException} that says what was found and
+ * what is accepted. Immutable; callable from any thread.
  */
 public final class RequestRules {
-    /** No node ever let in a longer key, whatever its configuration said. */
+    /** The upper bound on a key's size under any configuration, past or present. */
     public static final int LONGEST_KEY = 1024;
-    /** The same of values. */
+    /** The upper bound on a value's size under any configuration, past or present. */
     public static final int LONGEST_VALUE = 67_108_864;
 
     /** The longest that a read may wait for a change. Proxies give up on a request that is silent for much longer. */
     public static final long MAX_WAIT_MILLIS = 60_000;
 
-    /** How much longer than the request itself anyone waits for its answer, which knows more than a timeout does. */
+    /** How long to keep waiting after a request's deadline, because its own answer is more informative than a timeout. */
     private static final long GRACE_MILLIS = 250;
 
     private static final int MAX_CONTENT_TYPE = 255;
@@ -42,10 +42,10 @@ public final class RequestRules {
     private final long maxTimeoutMillis;
 
     /**
-     * @param keyBytes the longest key in UTF-8
-     * @param valueBytes the longest value
-     * @param timeoutMillis deadline of a request that names none
-     * @param maxTimeoutMillis the longest deadline that a request may name
+     * @param keyBytes the maximum key size in UTF-8
+     * @param valueBytes the maximum value size
+     * @param timeoutMillis the default timeout
+     * @param maxTimeoutMillis the longest timeout that a request may specify
      */
     public RequestRules(int keyBytes, int valueBytes, long timeoutMillis, long maxTimeoutMillis) {
         this.keyBytes = keyBytes;
@@ -55,18 +55,18 @@ public final class RequestRules {
     }
 
     /**
-     * The rules for what other nodes send: keys and values that one of them let in, be it before the limits were lowered. To
-     * refuse one of a batch would fail the requests of all who are in it.
+     * The rules for requests from other nodes, which may have accepted a key or value before the limits were lowered. Rejecting one item
+     * would fail all the other requests in its batch.
      */
     public RequestRules betweenNodes() {
         return new RequestRules(LONGEST_KEY, LONGEST_VALUE, timeoutMillis, maxTimeoutMillis);
     }
 
     /**
-     * A key as it is, not percent-encoded.
+     * Validates a key, which must already be percent-decoded.
      *
      * @return the key
-     * @throws KvorumException INVALID_KEY when it is missing, empty, too long or not valid Unicode
+     * @throws KvorumException INVALID_KEY if it is missing, empty, too long or not valid Unicode
      */
     public String key(String key) {
         if (key == null) {
@@ -144,7 +144,7 @@ public final class RequestRules {
     }
 
     /**
-     * Reads a flag that came as text, in any case: Python writes {@code True}.
+     * Parses a boolean case-insensitively, because Python writes {@code True}.
      *
      * @param where names the parameter or header for an error
      */
@@ -206,10 +206,10 @@ public final class RequestRules {
     }
 
     /**
-     * The quorum that a parameter names.
+     * Parses a quorum parameter.
      *
-     * @return null when the text is null
-     * @throws KvorumException INVALID_QUORUM when it names none
+     * @return null if the text is null
+     * @throws KvorumException INVALID_QUORUM if it is invalid
      */
     public static QuorumLevel quorum(String name, String text) {
         if (text == null) {
@@ -232,7 +232,7 @@ public final class RequestRules {
         }
     }
 
-    /** As {@link #quorum}, of a read. */
+    /** Like {@link #quorum}, but also accepts "linearizable". */
     static QuorumLevel readQuorum(String name, String text) {
         try {
             return isLinearizable(text) ? QuorumLevel.LINEARIZABLE : quorum(name, text);
@@ -246,9 +246,9 @@ public final class RequestRules {
     }
 
     /**
-     * The options of a list.
+     * Validates the options of a listing.
      *
-     * @throws KvorumException INVALID_QUORUM when they ask for what only the read of one key can do
+     * @throws KvorumException INVALID_QUORUM if they ask for linearizability, which only single-key reads support
      */
     public static RequestOptions ofList(RequestOptions options) {
         if (QuorumLevel.LINEARIZABLE.equals(options.get(RequestFields.R))) {
@@ -260,9 +260,9 @@ public final class RequestRules {
     }
 
     /**
-     * What keys begin with, or a key that need not be there.
+     * Validates a key prefix, or a key that bounds a listing and need not exist.
      *
-     * @throws KvorumException INVALID_REQUEST when no key can be like that
+     * @throws KvorumException INVALID_REQUEST if it is too long or not valid Unicode
      */
     static String keyPart(String name, String text) {
         int bytes;
@@ -279,9 +279,9 @@ public final class RequestRules {
     }
 
     /**
-     * What separates the directories in a key.
+     * Validates a listing's delimiter.
      *
-     * @throws KvorumException INVALID_REQUEST when it is empty, or no key can hold it
+     * @throws KvorumException INVALID_REQUEST if it is empty, or no key could contain it
      */
     static String delimiter(String name, String text) {
         if (text.isEmpty()) {
@@ -292,9 +292,9 @@ public final class RequestRules {
     }
 
     /**
-     * How many keys a list may have.
+     * Validates a listing's limit.
      *
-     * @throws KvorumException INVALID_REQUEST when it is none
+     * @throws KvorumException INVALID_REQUEST if it is less than 1
      */
     static Long limit(String name, Long keys) {
         if (keys < 1) {
@@ -304,9 +304,9 @@ public final class RequestRules {
     }
 
     /**
-     * How long a read may wait for a change.
+     * Parses how long a read may wait for a change.
      *
-     * @throws KvorumException INVALID_REQUEST when the text is no duration, or too long a one
+     * @throws KvorumException INVALID_REQUEST if the text is not a duration, or the duration is too long
      */
     static Long longPollMillis(String name, String text) {
         long millis = DurationText.millis(text, TimeUnit.SECONDS)
@@ -320,9 +320,9 @@ public final class RequestRules {
     }
 
     /**
-     * An amount or a bound. A query turns the plus of {@code +5} into a space, which is ignored.
+     * Parses an amount or a bound. Query decoding turns the plus in {@code +5} into a space, which is ignored.
      *
-     * @throws KvorumException INVALID_REQUEST when it is no whole number of 64 bits
+     * @throws KvorumException INVALID_REQUEST if it is not a 64-bit integer
      */
     static Long integer(String name, String text) {
         return WholeNumber.signed(text)
@@ -330,17 +330,17 @@ public final class RequestRules {
                         + Long.MAX_VALUE + ", got \"" + text + "\""));
     }
 
-    /** The most keys of a page that is answered as a whole. */
+    /** The maximum number of keys in a page that is not streamed. */
     public static int pageKeys(RequestOptions options) {
         Long limit = options.get(RequestFields.LIMIT);
         return limit == null ? PAGE_KEYS : (int) Math.min(Integer.MAX_VALUE, limit);
     }
 
     /**
-     * How long a request may take.
+     * Resolves a request's timeout.
      *
-     * @param millis what it asks for, null for the configured default
-     * @throws KvorumException INVALID_REQUEST when it asks for what is not allowed
+     * @param millis the requested timeout, or null for the configured default
+     * @throws KvorumException INVALID_REQUEST if it is out of range
      */
     public long timeoutMillis(Long millis) {
         if (millis == null) {
@@ -353,25 +353,21 @@ public final class RequestRules {
     }
 
     /**
-     * How long a page of a list may take. One that names no time is patient: a node that lists its keys for the first time has to sort
-     * them.
+     * Resolves the timeout for one page of a listing. It defaults to the maximum, because a node's first listing has to sort its keys.
      *
-     * @param millis what it asks for, null when it says nothing
-     * @throws KvorumException INVALID_REQUEST when it asks for what is not allowed
+     * @param millis the requested timeout, or null
+     * @throws KvorumException INVALID_REQUEST if it is out of range
      */
     public long pageTimeoutMillis(Long millis) {
         return millis == null ? maxTimeoutMillis : timeoutMillis(millis);
     }
 
-    /** How long to wait on the bus for the answer of a request that has so much time left. */
+    /** How long to wait for an event bus reply, given the request's remaining time. */
     public static long waitMillis(long remainingMillis) {
         return Math.max(0, remainingMillis) + GRACE_MILLIS;
     }
 
-    /**
-     * The failure of a read: one that says "unknown" in general says "too few answered" of a read, which leaves nothing
-     * behind.
-     */
+    /** Turns a read's unknown outcome into a quorum failure, because a read has no effect that could be in doubt. */
     public static Throwable ofRead(Throwable failure) {
         return failure instanceof KvorumException known
                         && known.code().outcome() == Outcome.UNKNOWN

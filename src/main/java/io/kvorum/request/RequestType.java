@@ -3,20 +3,20 @@ package io.kvorum.request;
 import io.kvorum.json.JsonShape.Kind;
 
 /**
- * What may be said in a field, and what it is in code. What is said is a {@code String}, a {@code Long} or a {@code
- * Boolean}, as the kind has it.
+ * Converts between a field's raw value and its type in code. The raw value is a {@code String}, {@code Long} or {@code Boolean}, depending
+ * on the kind.
  *
- * @param range the good values, for the documents
- * @param reader makes the value of what was said
- * @param writer makes what {@code reader} understands of the value
+ * @param range the valid values, for the documentation
+ * @param reader parses a raw value
+ * @param writer the inverse of {@code reader}
  */
 record RequestType<T>(Kind kind, String range, Reader<T> reader, Writer<T> writer) {
     @FunctionalInterface
     interface Reader<T> {
         /**
-         * The value in code.
+         * Parses a raw value.
          *
-         * @throws io.kvorum.failure.KvorumException when what was said breaks a rule
+         * @throws io.kvorum.failure.KvorumException if it is invalid
          */
         T read(String key, String name, Object said);
     }
@@ -26,8 +26,8 @@ record RequestType<T>(Kind kind, String range, Reader<T> reader, Writer<T> write
         Object write(String key, T value);
     }
 
-    /** A type whose values are what was said. */
-    @SuppressWarnings("unchecked") // what is said is as the kind has it
+    /** A type that uses the raw value unchanged. */
+    @SuppressWarnings("unchecked") // the kind determines the raw value's type
     static <T> RequestType<T> plain(Kind kind, String range) {
         return new RequestType<>(kind, range, (key, name, said) -> (T) said, (key, value) -> value);
     }

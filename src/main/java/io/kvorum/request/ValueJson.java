@@ -5,7 +5,7 @@ import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 
-/** A value as the members {@code value} or {@code valueBase64}, and {@code contentType}. They go into an open object. */
+/** Writes a value into an open JSON object, as the members {@code value} or {@code valueBase64}, and {@code contentType}. */
 public final class ValueJson {
     private static final byte[] DOCUMENT = "\"value\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] TEXT = "\"value\":\"".getBytes(StandardCharsets.US_ASCII);
@@ -13,12 +13,12 @@ public final class ValueJson {
 
     private ValueJson() {}
 
-    /** Bytes that the value is likely to take; 0 for null. */
+    /** Estimates the value's encoded size; 0 for null. */
     public static int room(Value value) {
         return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.capacityFor(value.bytes().length);
     }
 
-    /** In an answer, all that is valid UTF-8 is text. */
+    /** Writes a value for an answer, in which any valid UTF-8 is sent as text. */
     public static void putInAnswer(FastJson json, Value value) {
         byte[] bytes = value.bytes();
         json.putComma();
@@ -33,7 +33,7 @@ public final class ValueJson {
     }
 
     /**
-     * Like {@link #putInAnswer}, without line ends. A document that has some gets spaces instead, and its exact text as the member
+     * Like {@link #putInAnswer}, but replaces the line breaks in a JSON value with spaces. Its exact text then goes in the member
      * {@code spelling}.
      */
     static void putOnOneLine(FastJson json, Value value) {
@@ -55,9 +55,9 @@ public final class ValueJson {
     }
 
     /**
-     * In a request, a value with a content type is base64, which every release takes.
+     * Writes a value for a request. One with a content type is sent as base64, which every release accepts.
      *
-     * @param typeOfBytes sent with base64; null for none
+     * @param typeOfBytes the content type to send with base64; null for none
      */
     public static void putInRequest(FastJson json, Value value, String typeOfBytes) {
         byte[] bytes = value.bytes();
@@ -78,7 +78,7 @@ public final class ValueJson {
         putType(json, isText ? null : typeOfBytes);
     }
 
-    /** Puts nothing for null. */
+    /** Writes the content type unless it is null. */
     static void putType(FastJson json, String contentType) {
         if (contentType != null) {
             json.putMember(RequestFields.CONTENT_TYPE.name(), contentType);

@@ -3,14 +3,14 @@ package io.kvorum.request;
 import io.kvorum.port.Clock;
 
 /**
- * Times what one read or write waits for, for the log of slow requests. It passes from loop to loop with its request. A late callback of
- * the loop before can at worst misattribute some time.
+ * Measures what one read or write waits for, for the slow request log. It moves between event loops with its request. At worst, a late
+ * callback from the previous loop misattributes some time.
  */
 @SuppressWarnings("EnumOrdinal") // every request pays for this, and the arrays never leave the class
 public final class Waits {
     private static final int CAUSES = Cause.values().length;
 
-    /** Of a request that nobody times. */
+    /** Used for requests that are not timed. */
     public static final Waits NONE = new Waits(null);
 
     /** What a request can wait for. */
@@ -34,7 +34,7 @@ public final class Waits {
             this.clock = clock;
         }
 
-        /** For one more read or write. */
+        /** Creates the timer for another read or write. */
         public Waits next() {
             return new Waits(this);
         }
@@ -49,7 +49,7 @@ public final class Waits {
             }
         }
 
-        /** Of the reads and writes that have ended. */
+        /** The longest wait for this cause among the finished reads and writes. */
         public synchronized long nanos(Cause cause) {
             return nanos == null ? 0 : nanos[cause.ordinal()];
         }
@@ -66,7 +66,7 @@ public final class Waits {
         this.isOver = longest == null;
     }
 
-    /** Ends the wait before, if any, and begins one for this cause. */
+    /** Ends the current wait, if any, and starts one for this cause. */
     public void waitFor(Cause next) {
         if (!isOver) {
             long now = longest.clock.nanoTime();
@@ -79,7 +79,7 @@ public final class Waits {
         }
     }
 
-    /** The request has its result; what happens to it afterwards delays nobody. */
+    /** Stops timing once the request has its result, because later work does not delay the client. */
     public void end() {
         if (!isOver) {
             waitFor(null);

@@ -2,9 +2,9 @@ package io.kvorum.request;
 
 import io.kvorum.failure.KvorumException;
 
-/** What a follower is told. The events of one key never go back; they may repeat, and may skip states. */
+/** An event that is sent to a follower. A key's events never go back in time, but may repeat or skip states. */
 public sealed interface WatchEvent {
-    /** What a follower resumes with once it has handled this event; null when that stays as it was. */
+    /** The id to resume from after handling this event; null if the previous id still applies. */
     default String id() {
         return null;
     }
@@ -19,18 +19,18 @@ public sealed interface WatchEvent {
     /** The key has no value. */
     record Delete(String key) implements WatchEvent {}
 
-    /** The key has no value, because its value has ended. */
+    /** The key's value has expired. */
     record Expire(String key, String id) implements WatchEvent {}
 
-    /** All keys follow. Those that were not named by the next {@link Synced} have no value. */
+    /** Announces that all keys will be sent. Any key not sent before the next {@link Synced} has no value. */
     record Resync(String id) implements WatchEvent {}
 
     /** The follower has been told of every write that was acknowledged before the node began to check that. */
     record Synced(String id) implements WatchEvent {}
 
-    /** A passing failure keeps the node from saying {@link Synced}. */
+    /** A transient failure prevents the node from sending {@link Synced}. */
     record Stale(KvorumException cause) implements WatchEvent {}
 
-    /** A lasting failure, which ends the stream. */
+    /** A permanent failure, which ends the stream. */
     record Failed(KvorumException cause) implements WatchEvent {}
 }

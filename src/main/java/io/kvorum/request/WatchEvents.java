@@ -3,9 +3,9 @@ package io.kvorum.request;
 import java.util.List;
 
 /**
- * The next events of a follower.
+ * A follower's next batch of events.
  *
- * @param events in their order
- * @param last whether the stream ends behind them; the node has then forgotten the follower
+ * @param events the events in order
+ * @param last whether the stream ends after them, in which case the node has dropped the follower
  */
 public record WatchEvents(List<WatchEvent> events, boolean last) {}

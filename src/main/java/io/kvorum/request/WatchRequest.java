@@ -1,12 +1,12 @@
 package io.kvorum.request;
 
 /**
- * A client's wish to follow keys.
+ * A client's request to watch keys.
  *
- * @param prefix what the keys begin with
- * @param exact whether only the key that equals the prefix is followed
- * @param state whether a stream that does not resume begins with all keys
+ * @param prefix the prefix of the keys
+ * @param exact whether to watch only the key that equals the prefix
+ * @param state whether a new stream begins with all current keys
  * @param values whether events carry values
- * @param since the id of an earlier event, to resume behind it; null to begin
+ * @param since the id of the event to resume after; null to start a new stream
  */
 public record WatchRequest(String prefix, boolean exact, boolean state, boolean values, String since) {}

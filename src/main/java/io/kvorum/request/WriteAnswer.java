@@ -10,13 +10,13 @@ import io.kvorum.version.Versioned;
 import java.util.List;
 
 /**
- * A write that W replicas hold on disk.
+ * The result of a write that W replicas have on disk.
  *
- * @param versioned the state that the write made, siblings included. That of a take shows the deleted value in place of the tombstone
- * @param timestamp of the write itself
+ * @param versioned the resulting state, including siblings. For a take, it has the deleted value in place of the tombstone
+ * @param timestamp the write's own timestamp
  */
 public record WriteAnswer(String key, Versioned versioned, HybridTimestamp timestamp, QuorumResult quorumResult) {
-    /** For a write that a later one has replaced already. It shows its own value, under an ETag that no value ever has. */
+    /** The answer for a write that a later one has already replaced. It shows its own value, with an ETag that never matches. */
     public static WriteAnswer replacedAtOnce(
             String key,
             Value valueOrNull,
@@ -27,7 +27,7 @@ public record WriteAnswer(String key, Versioned versioned, HybridTimestamp times
         return new WriteAnswer(key, Versioned.of(VectorClock.of(Dot.NONE), List.of(own)), timestamp, quorumResult);
     }
 
-    /** The same as a client is shown it at this time, see {@link Versioned#shownAt}. */
+    /** This answer as a client sees it at the given time; see {@link Versioned#shownAt}. */
     public WriteAnswer shownAt(long nowMillis) {
         return versioned.hasExpired(nowMillis)
                 ? new WriteAnswer(key, versioned.shownAt(nowMillis), timestamp, quorumResult)

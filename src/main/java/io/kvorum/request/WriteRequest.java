@@ -14,16 +14,16 @@ import io.kvorum.version.Versioned;
 import io.kvorum.version.Window;
 
 /**
- * A client's write or delete, or a change of the moment at which a value ends: that has an {@link #expiry} and no value, until it
- * {@link #repeating repeats} what is there. An {@link #isAdd add} has no value either.
+ * A client's put, delete, expiry change or {@link #isAdd add}. An add has no value. An expiry change has an {@link #expiry} but no value,
+ * until it {@link #repeating repeats} the stored one.
  *
  * @param key 1..1024 bytes of UTF-8
- * @param value what to store, or null to delete or to change only the end
- * @param attributes what is stored beside the value, but for its end
- * @param repeated the write whose value this brings again with another end; null for any other request
+ * @param value the value to store; null for a delete, an add or an expiry change
+ * @param attributes the metadata stored with the value, except for its expiry
+ * @param repeated the write whose value is rewritten with a new expiry; null for any other request
  * @param deadlineNanos on this node's monotonic clock
- * @param forwarded whether another node sent it here; such a request is never sent on
- * @param abandonment to be checked just before the write gets its timestamp
+ * @param forwarded whether another node forwarded it, in which case it is never forwarded again
+ * @param abandonment checked just before the write gets its timestamp
  */
 public record WriteRequest(
         String key,
@@ -52,12 +52,12 @@ public record WriteRequest(
         }
     }
 
-    /** A write of nothing but a value. */
+    /** Creates a write whose attributes are derived from its value. */
     public WriteRequest(String key, Value value, RequestOptions options, long deadlineNanos, boolean forwarded) {
         this(key, value, value == null ? Attributes.NONE : Attributes.of(value), options, deadlineNanos, forwarded);
     }
 
-    /** A write of a value with what stands beside it. */
+    /** Creates a write with explicit attributes. */
     public WriteRequest(
             String key,
             Value value,
@@ -69,11 +69,11 @@ public record WriteRequest(
     }
 
     /**
-     * What a client asks for.
+     * Creates the request for a client's operation.
      *
-     * @param operation a write
-     * @param value null unless it is a put
-     * @throws KvorumException INVALID_REQUEST when its options contradict each other or lack something
+     * @param operation a write operation
+     * @param value null unless the operation is a put
+     * @throws KvorumException INVALID_REQUEST if the options are contradictory or incomplete
      */
     public static WriteRequest of(
             Operation operation, String key, Value value, RequestOptions options, long deadlineNanos) {
@@ -83,9 +83,9 @@ public record WriteRequest(
     }
 
     /**
-     * A change of the moment at which a value ends, or an add.
+     * Creates an expiry change or an add.
      *
-     * @throws KvorumException INVALID_REQUEST when the options say neither
+     * @throws KvorumException INVALID_REQUEST if the options specify neither
      */
     public static WriteRequest ofPatch(String key, RequestOptions options, long deadlineNanos, boolean forwarded) {
         WriteRequest change = new WriteRequest(key, null, options, deadlineNanos, forwarded);
@@ -98,27 +98,27 @@ public record WriteRequest(
         return change;
     }
 
-    /** The same request, which is refused once its caller has given up. */
+    /** A copy that is rejected once its caller has given up. */
     public WriteRequest unless(Abandonment abandoned) {
         return ofCaller(abandoned, waits);
     }
 
-    /** The same for a caller that also wants to know what the request waits for. */
+    /** A copy that is rejected once its caller has given up, and whose waits are timed. */
     public WriteRequest ofCaller(Abandonment abandoned, Waits timed) {
         return new WriteRequest(key, value, attributes, repeated, options, deadlineNanos, forwarded, abandoned, timed);
     }
 
-    /** What the client has seen of the key, or null when it did not say. */
+    /** The context that the client sent, or null. */
     public ContextToken context() {
         return options.get(RequestFields.CONTEXT);
     }
 
-    /** Null for a write without an id. */
+    /** The attempt's fields, or null for a write without an id. */
     public Attempt attempt() {
         return Attempt.of(options);
     }
 
-    /** The timestamps that the store may give the write. The coordinator of a repeat has chosen one, and begins the window with it. */
+    /** The timestamps that the store may give the write. For a retry, the coordinator has chosen one and made it the window's start. */
     public Window timestamps() {
         Window window = options.get(RequestFields.WINDOW);
         if (window == null) {
@@ -127,7 +127,6 @@ public record WriteRequest(
         return options.has(RequestFields.FIRST) ? window : Window.exactly(window.from());
     }
 
-    /** The same write with other options. */
     public WriteRequest withOptions(RequestOptions others) {
         return new WriteRequest(key, value, attributes, repeated, others, deadlineNanos, forwarded, abandonment, waits);
     }
@@ -137,7 +136,7 @@ public record WriteRequest(
         return options.get(RequestFields.W);
     }
 
-    /** When the value ends, or null when the client did not say: then it lasts, unless the write {@link #keepsExpiry keeps the expiry}. */
+    /** The requested expiry, or null. With null, the value never expires unless the write {@link #keepsExpiry keeps the expiry}. */
     public Expiry expiry() {
         if (keepsExpiry()) {
             return null;
@@ -153,7 +152,7 @@ public record WriteRequest(
         return stored.compareTo(said) > 0 ? stored : said;
     }
 
-    /** Whether it is to be written only if the key is in a certain state. */
+    /** Whether the write has an If-Match or If-None-Match condition. */
     public boolean isConditional() {
         return isConditional(options);
     }
@@ -162,27 +161,27 @@ public record WriteRequest(
         return options.get(RequestFields.IF_MATCH) != null || options.get(RequestFields.IF_NONE_MATCH) != null;
     }
 
-    /** Whether it adds to the key's number. Its {@link #expiry} is for a key that it creates. */
+    /** Whether the request adds to a counter. Its {@link #expiry} applies only if it creates the key. */
     public boolean isAdd() {
         return options.get(RequestFields.ADD) != null;
     }
 
-    /** Whether it deletes the key's value and shows it. */
+    /** Whether the request deletes the key's value and returns it. */
     public boolean isTake() {
         return options.has(RequestFields.TAKE);
     }
 
-    /** Whether it says {@code ttl=keep}. */
+    /** Whether the request has {@code ttl=keep}. */
     public boolean keepsExpiry() {
         return Expiry.KEEP.equals(options.get(RequestFields.TTL));
     }
 
-    /** Whether only a round can decide it. */
+    /** Whether only a Paxos round can decide the request. */
     public boolean needsPaxos() {
         return needsPaxos(options) || (options.says(RequestFields.ID) && !options.says(RequestFields.WINDOW));
     }
 
-    /** Whether a request with these options needs a round even without an id. Its answer tells what others wrote. */
+    /** Whether these options need a round even without an id. The answer to such a request reveals stored data. */
     public static boolean needsPaxos(RequestOptions options) {
         return isConditional(options) || isAddOrTake(options);
     }
@@ -196,12 +195,12 @@ public record WriteRequest(
         return options.get(RequestFields.ADD) != null || options.has(RequestFields.TAKE);
     }
 
-    /** Whether what it writes or answers is made from the value that stands. */
+    /** Whether the written value or the answer depends on the key's current value. */
     public boolean dependsOnValue() {
         return changesExpiry() || keepsExpiry() || isAdd() || isTake();
     }
 
-    /** Whether it writes anything to a key with this value, which is null when there is none. Not for adds. */
+    /** Whether the request writes anything, given the key's current value or null. Does not apply to adds. */
     public boolean changes(Sibling valueOrNull) {
         return holdsFor(valueOrNull) && (valueOrNull != null || !(changesExpiry() || isTake()));
     }
@@ -213,25 +212,24 @@ public record WriteRequest(
         return (match == null || match.names(valueOrNull)) && (noneMatch == null || !noneMatch.names(valueOrNull));
     }
 
-    /** Whether it deletes the key. */
     public boolean isDelete() {
         return value == null && expiry() == null && !isAdd();
     }
 
-    /** Whether it deletes whatever there is. */
+    /** Whether the request is a delete without a context, which removes whatever the key holds. */
     public boolean isBlindDelete() {
         return isDelete() && context() == null;
     }
 
-    /** Whether it changes only when the value ends, whatever that is. */
+    /** Whether the request changes only the expiry, whatever the value is. */
     public boolean changesExpiry() {
         return value == null && expiry() != null && !isAdd();
     }
 
     /**
-     * The same request, which {@link #changesExpiry}, with the value that it is about.
+     * Turns a request that {@link #changesExpiry} into a rewrite of the given value.
      *
-     * @param seen the state of the key in which the value is
+     * @param seen the key's state, which contains that value
      */
     public WriteRequest repeating(Sibling sibling, Versioned seen) {
         return new WriteRequest(
@@ -246,7 +244,7 @@ public record WriteRequest(
                 waits);
     }
 
-    /** The same request, which {@link #keepsExpiry}, with the latest expiry among the values of this state. */
+    /** Resolves a request that {@link #keepsExpiry} to the latest expiry among this state's values. */
     public WriteRequest expiringWith(Versioned seen) {
         long millis =
                 seen.values().stream().mapToLong(Sibling::expiresMillis).max().orElse(Expiry.NEVER_MILLIS);
@@ -263,7 +261,7 @@ public record WriteRequest(
                         .ofCaller(abandonment, waits);
     }
 
-    /** The same request of a client that has seen this; as it is when there was nothing to see. */
+    /** A copy with this state as its context; unchanged if the state is empty. */
     public WriteRequest having(Versioned seen) {
         return seen.isEmpty()
                 ? this

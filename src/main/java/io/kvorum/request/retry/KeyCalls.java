@@ -11,9 +11,9 @@ final class KeyCalls {
     /** How long after its window an overtaken write still waits for a later one to replace it. */
     private static final long REPLACEMENT_WAIT_MILLIS = 500;
 
-    /** In the order in which they began. */
+    /** The open calls, in the order in which they began. */
     private final Deque<Call> calls = new ArrayDeque<>(1);
-    /** Those that have an id, oldest first. */
+    /** The open calls that have an id, oldest id first. */
     private final Deque<Call> born = new ArrayDeque<>(1);
 
     private final EndedCalls ofAnyKind = new EndedCalls();
@@ -22,17 +22,17 @@ final class KeyCalls {
     private int plainCalls;
     private int repeatingCalls;
 
-    /** What the other calls need to know of one. */
+    /** The state of one call that the key's other calls depend on. */
     static final class Call {
         private final long number;
         private final WriteKind kind;
         private boolean started;
         private boolean repeats;
-        /** Null while it has no id. */
+        /** The timestamp in the call's id; null while it has no id. */
         private HybridTimestamp birth;
         /** When the window of its latest attempt closes, or a round is overdue. */
         private HybridTimestamp lapse = HybridTimestamp.ZERO;
-        /** What its latest attempt said. */
+        /** The "done" timestamp that the latest attempt sent. */
         private HybridTimestamp done = HybridTimestamp.ZERO;
         /** Null unless a later write has replaced it. */
         private Replacement replacement;
@@ -50,11 +50,11 @@ final class KeyCalls {
     /** The later write that has replaced a call. */
     record Replacement(HybridTimestamp timestamp, QuorumResult quorumResult) {}
 
-    /** What ended calls mean for the open ones. */
+    /** Summarizes the finished calls, as far as they affect the open ones. */
     private static final class EndedCalls {
-        /** The number of the latest that was or may have been applied. */
+        /** The number of the latest call that was or may have been applied. */
         private long lastApplied;
-        /** The birth of the latest whose outcome stayed unknown. */
+        /** The birth of the latest call whose outcome stayed unknown. */
         private HybridTimestamp lastAbandoned = HybridTimestamp.ZERO;
 
         private void add(Call call, boolean abandoned) {
@@ -91,7 +91,7 @@ final class KeyCalls {
         return hasStartedLater(call) ? Turn.WAIT : Turn.GO;
     }
 
-    /** The call acts on {@link Turn#GO}. */
+    /** Records that the call proceeds after {@link Turn#GO}. */
     void take(Call call, boolean inDoubt) {
         call.started = true;
         if (inDoubt && !call.repeats) {
@@ -156,7 +156,7 @@ final class KeyCalls {
         return call.done;
     }
 
-    /** The oldest call that this one must not report as done. It passes over lapsed calls that are overtaken, or that it will replace. */
+    /** The oldest call that this one must not report as done. Skips lapsed calls that are overtaken, or that this one will replace. */
     private Call oldestAwaited(Call call, HybridTimestamp from) {
         for (Call other : born) {
             boolean isPassed = other.number < call.number
@@ -169,7 +169,7 @@ final class KeyCalls {
         return null;
     }
 
-    /** The latest attempt of the call has succeeded. No attempt of a call that it reported as done can win over it any more. */
+    /** Marks the calls that this successful call has replaced. No attempt of a call that it reported as done can win over it any more. */
     void replaceEarlier(Call call, HybridTimestamp written, QuorumResult quorumResult) {
         for (Call earlier : born) {
             if (earlier.birth.compareTo(call.done) > 0) {
@@ -194,7 +194,7 @@ final class KeyCalls {
         repeatingCalls -= call.repeats ? 1 : 0;
     }
 
-    /** The client has a new name, under which the births so far mean nothing. */
+    /** Discards all births after the client has taken a new name, because they are valid only under the old one. */
     void forgetBirths() {
         for (Call call : born) {
             call.birth = null;

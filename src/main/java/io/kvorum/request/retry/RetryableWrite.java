@@ -20,7 +20,7 @@ public final class RetryableWrite {
     /** A healthy node can pause for about this long. */
     public static final long MIN_WINDOW_MILLIS = 100;
 
-    /** After so many refused ids, something keeps all ids from working, and the write goes without one. */
+    /** After this many refused ids, ids are assumed not to work, and the write is sent without one. */
     private static final int MAX_REFUSED_IDS = 3;
 
     private static final int MAX_DOUBLINGS = 2;
@@ -35,16 +35,16 @@ public final class RetryableWrite {
     private final KeyCalls calls;
     private final KeyCalls.Call call;
 
-    /** Of the latest attempt; null if it has none. */
+    /** The latest attempt's id; null if it has none. */
     private WriteId id;
 
     private Window window;
     /** Whether the latest attempt has no result yet. */
     private boolean awaited;
 
-    /** The attempts that may have been applied, or may still be. */
+    /** The number of attempts that may have been applied, or may still be. */
     private int doubtful;
-    /** When the last of their windows closes. */
+    /** When the last window of an attempt in doubt closes. */
     private HybridTimestamp notBefore;
 
     /** Whether a round has refused it with a receipt, so that none of its attempts applies. */
@@ -54,7 +54,7 @@ public final class RetryableWrite {
     private int refusedIds;
     private long minWindowMillis = MIN_WINDOW_MILLIS;
 
-    /** What follows from a failed attempt. */
+    /** What to do after a failed attempt. */
     public enum Next {
         /** Only the id or the window was refused. Send the write again at once; the node is not at fault. */
         RESEND,
@@ -75,14 +75,16 @@ public final class RetryableWrite {
         this.notBefore = ids.notBefore(key);
     }
 
-    /** What {@link #takeTurn} would say. */
+    /** Returns what {@link #takeTurn} would, without taking the turn. */
     public Turn turn() {
         synchronized (ids) {
             return calls.turn(call, isInDoubt(), HybridTimestamp.ofMillis(Math.max(0, ids.nowMillis())));
         }
     }
 
-    /** To be asked before each attempt. Once a write in doubt has been told to go, later calls to its key wait until it has ended. */
+    /**
+     * Decides whether the next attempt may be sent. Once a write in doubt gets its turn, later calls to its key wait until it has ended.
+     */
     public Turn takeTurn() {
         synchronized (ids) {
             Turn turn = turn();
@@ -153,12 +155,14 @@ public final class RetryableWrite {
         }
     }
 
-    /** Whether the success of an attempt before the latest ends the call too. A later plain attempt could overwrite the next call. */
+    /**
+     * Whether an earlier attempt's success also ends the call. Not for a plain write, whose later attempt could overwrite the next call.
+     */
     public boolean acceptsEarlierSuccess() {
         return !plain;
     }
 
-    /** An attempt before the latest has got a 503 or 507 after all, so it no longer keeps the call in doubt. */
+    /** Records that an earlier attempt has received a late 503 or 507, so it no longer keeps the call in doubt. */
     public void earlierAttemptRefused() {
         if (doubtful <= 0) {
             throw new IllegalStateException("No pending write was found for key \"" + key + "\". Report this bug");
@@ -167,7 +171,7 @@ public final class RetryableWrite {
     }
 
     /**
-     * Ends the call with what its response says.
+     * Ends the call after a successful response.
      *
      * @param quorumResult null if the response names no replicas
      */
@@ -233,7 +237,9 @@ public final class RetryableWrite {
         return VERDICTS.contains(code);
     }
 
-    /** The attempt may have been slow, or the estimate of the time wrong by any amount, so the growth has a bound. */
+    /**
+     * Widens the next window, because the attempt may have been slow. Growth is capped, because the time estimate may be far off instead.
+     */
     private void widenWindow() {
         if (window != null) {
             long needed = Math.max(window.to().millis(), ids.nowMillis())

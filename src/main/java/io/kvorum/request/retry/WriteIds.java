@@ -10,16 +10,17 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Issues the ids of one client's writes. Their births come from the time that nodes report, carried on by the monotonic clock, so the
- * client's own wall clock never matters. Thread-safe. Its monitor guards what the calls know of each other, so a batch holds it to treat
- * its items as one.
+ * Issues the ids of one client's writes. An id's timestamp, its birth, is the time that nodes report, advanced by the monotonic clock. The
+ * client's own wall clock therefore never matters.
+ *
+ * <p>Thread-safe. This object's monitor guards the state that calls share, so a batch holds it to handle its items atomically.
  */
 public final class WriteIds {
     private final LongSupplier nanoTime;
     private final LongSupplier random;
     /** The calls that have not ended, by key. */
     private final Map<String, KeyCalls> open = new HashMap<>();
-    /** When the window closes in which an abandoned write can still be applied, by key, roughly in that order. */
+    /** For each key, the end of the window in which an abandoned write can still be applied. Roughly in chronological order. */
     private final Map<String, HybridTimestamp> abandoned = new LinkedHashMap<>();
 
     private String name;
@@ -58,7 +59,7 @@ public final class WriteIds {
         return knowsTime;
     }
 
-    /** The cluster does not accept ids. Writes go without until a node reports its time again. */
+    /** Stops issuing ids, because the cluster does not accept them, until a node reports its time again. */
     public void forgetTime() {
         knowsTime = false;
     }
@@ -76,7 +77,7 @@ public final class WriteIds {
         return Math.floorDiv(nanos, 1_000_000L);
     }
 
-    /** A time that is later than all that this client has used or {@linkplain #pass passed}. */
+    /** Returns a timestamp later than any that this client has used or {@linkplain #pass passed}. */
     synchronized HybridTimestamp tick() {
         last = last.next().max(HybridTimestamp.ofMillis(Math.max(0, nowMillis())));
         return last;

@@ -4,11 +4,11 @@ import io.kvorum.request.WriteRequest;
 import java.util.Objects;
 
 /**
- * What decides how a write is repeated, and how it relates to other calls to its key.
+ * The properties that determine how a write is retried, and how it interacts with other calls to its key.
  *
  * @param plain whether it has no condition, and is neither an add nor a take
- * @param overwrites whether it is plain, and keeps neither the value nor the expiry that it finds
- * @param w the write quorum as the caller named it; null for the default
+ * @param overwrites whether it is plain, and keeps neither the current value nor its expiry
+ * @param w the write quorum as the caller gave it; null for the default
  */
 public record WriteKind(boolean plain, boolean overwrites, String w) {
     /** The kind of a write. One without a condition also needs Paxos if its key is known to be reserved. */
@@ -17,12 +17,14 @@ public record WriteKind(boolean plain, boolean overwrites, String w) {
         return new WriteKind(plain, plain && !request.dependsOnValue(), Objects.toString(request.w(), null));
     }
 
-    /** Rounds apply a write once and to the value that stands, so two writes that both need a round cannot undo each other. */
+    /**
+     * Whether one write could undo the other. Two that both need a round cannot, because a round applies each once to the current value.
+     */
     boolean conflictsWith(WriteKind other) {
         return plain || other.plain;
     }
 
-    /** Whether the success of this write leaves nothing of the earlier one, and is as durable as that one asked to be. */
+    /** Whether this write, if it succeeds, completely overwrites the earlier one with the same durability. */
     boolean replaces(WriteKind earlier) {
         return overwrites && equals(earlier);
     }
