@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tries to take a lock until the wait is over. A lease begins only with an acknowledged write. If a write of unknown outcome turns out to
- * stand, it is written once more.
+ * Tries to acquire a lock until the wait is over. A lease begins only with an acknowledged write. If a write with an unknown outcome turns
+ * out to have been applied, the key is written again.
  */
 final class Acquisition {
-    /** Attempts after the end of the wait, while the key may be ours. Else everybody would wait for a lock that nobody uses. */
+    /** Attempts allowed after the wait while the key may be ours. Without them, everyone could wait for a lock that nobody uses. */
     private static final int EXTRA_ATTEMPTS = 2;
 
     private final Loop loop;
@@ -40,10 +40,10 @@ final class Acquisition {
     private boolean cancelled;
 
     /**
-     * The wait counts from here.
+     * Starts the clock for the wait.
      *
-     * @param whenRefused is told of each attempt that fails
-     * @param pauseWhileHeld gives the least pause, each time that the lock was found held and the wait goes on
+     * @param whenRefused receives the failure of each attempt
+     * @param pauseWhileHeld supplies the minimum pause before a retry, each time the lock is found held
      */
     Acquisition(
             Loop loop, String name, LockOptions options, Consumer<Throwable> whenRefused, LongSupplier pauseWhileHeld) {
@@ -59,7 +59,7 @@ final class Acquisition {
         return result.future();
     }
 
-    /** What is left of the wait. */
+    /** The remaining wait time. */
     long leftMillis() {
         // Only whole milliseconds count as spent, so that the wait never ends early.
         long spentMillis = TimeUnit.NANOSECONDS.toMillis(loop.clock().nanoTime() - startNanos);
@@ -67,7 +67,7 @@ final class Acquisition {
         return cancelled ? 0 : Math.max(0, TimeUnit.MILLISECONDS.convert(left));
     }
 
-    /** Moves the next attempt, at most to the end of the wait. If an attempt is under way, the next follows it closely. */
+    /** Reschedules the next attempt, no later than the end of the wait. If an attempt is in flight, this only resets the backoff. */
     void askIn(long millis) {
         failures = 0;
         if (!asking) {
@@ -77,8 +77,8 @@ final class Acquisition {
     }
 
     /**
-     * As {@link #askIn}, if the waiter only waits for somebody's release. Before its first attempt and after a failure of the cluster, it
-     * has to find out more than a watch can tell.
+     * Like {@link #askIn}, but only if the last attempt found the lock held. Before the first attempt and after a cluster failure, a watch
+     * cannot tell the waiter enough.
      */
     void wakeIn(long millis) {
         if (foundHeld) {
@@ -102,10 +102,10 @@ final class Acquisition {
         }
     }
 
-    /** Makes an attempt now, and more of them until there is a result. */
+    /** Makes an attempt now, and retries until there is a result. */
     void ask() {
         asking = true;
-        // Within a future, because the waiters behind this one would wait for ever after an exception.
+        // Start inside a future, because a thrown exception would leave the queued waiters waiting forever.
         Future.succeededFuture()
                 .compose(now -> key.read(null))
                 .compose(this::take)

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects work on the loop of the locks with the thread on which an application listens to it. */
+/** Connects work on the locks' event loop to the thread that runs the application's listener. */
 final class Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
@@ -25,7 +25,7 @@ final class Callbacks {
     private final Executor inOrder;
     private final Function<Supplier<Future<Void>>, Runnable> addCloseHook;
 
-    /** A field, because Vert.x refers to its close hooks only weakly, and this keeps the hook. */
+    /** Also keeps the close hook alive, because Vert.x refers to its hooks only weakly. */
     private Runnable removeCloseHook;
 
     private Callbacks(
@@ -43,7 +43,9 @@ final class Callbacks {
         });
     }
 
-    /** A worker of Vert.x would not do: the answer to a blocking call would queue behind the listener that waits for it. */
+    /**
+     * Runs listeners on a dedicated thread. On a Vert.x worker, a blocking call's result would queue behind the listener waiting for it.
+     */
     static Callbacks onOwnThread(KvConnection connection, Confinement confinement) {
         Executor whileNeeded =
                 new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Callbacks::newThread);
@@ -57,10 +59,10 @@ final class Callbacks {
     }
 
     /**
-     * Starts work on the loop, and closes it with the listener's verticle, Vert.x or connection. Else a leader whose renewals end there
-     * would never be told.
+     * Starts work on the loop, and closes it together with the listener's verticle, Vert.x or connection. Otherwise a leader would never
+     * learn that its renewals had stopped.
      *
-     * @return closes the work sooner, from any thread
+     * @return closes the work early, from any thread
      */
     Supplier<Future<Void>> start(Runnable start, Supplier<Future<Void>> close) {
         confinement.context().runOnContext(now -> start.run());

@@ -12,17 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One candidate of an election: waits for the lock, tells the listener of its lease's beginning and end, and waits again. Only {@link
- * #token} may be called outside the loop.
+ * One candidate's election loop: it waits for the lock, notifies the listener when the lease begins and ends, and starts over. Only
+ * {@link #token} may be called outside the loop.
  */
 final class Campaign {
-    /** Between two waits for the lock. It is long enough for a candidate that polls to take over from one that resigned. */
+    /** The pause between two waits for the lock. It is long enough for a polling candidate to take over from one that resigned. */
     static final long PAUSE_MILLIS = 1000;
 
-    /** How long resigning and closing wait for the listener. It may be in {@code System.exit}, which waits for a hook that closes. */
+    /**
+     * How long resigning and closing wait for the listener. It may be in {@code System.exit}, waiting for a hook that closes the candidate.
+     */
     static final long LISTENER_MILLIS = 5000;
 
-    /** A wait hides why it does not get the lock until it ends, so it ends now and then. */
+    /** Each wait is limited, because the reason for not getting the lock is reported only when the wait ends. */
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(Campaign.class);
@@ -122,7 +124,7 @@ final class Campaign {
         }
     }
 
-    /** Succeeds when the listener has returned or thrown, in both calls of this term. */
+    /** Notifies the listener. Succeeds once both of this term's calls have returned or thrown. */
     private Future<Void> revoke(String reason) {
         leading = null;
         return Future.join(elected, callbacks.apply(() -> listener.revoked(reason)))
@@ -130,7 +132,7 @@ final class Campaign {
                 .otherwiseEmpty();
     }
 
-    /** Completes as the end of the term does, or succeeds without it when the listener has not returned in time. */
+    /** Completes with the end of the term, or succeeds early if the listener does not return in time. */
     private Future<Void> unlessStuck(Future<Void> returned, Future<Void> endOfTerm) {
         Promise<Void> result = Promise.promise();
         Scheduler.Cancellable patience = loop.scheduler().after(LISTENER_MILLIS, () -> {
@@ -146,7 +148,10 @@ final class Campaign {
         return result.future();
     }
 
-    /** The listener has the rest of the lease and the margin to stop its work. Renewals would let one that hangs keep the lead. */
+    /**
+     * Gives up leadership. Renewals stop at once, so that a hung listener cannot keep the lock. The listener has the rest of the lease and
+     * the margin to stop its work.
+     */
     Future<Void> resign(String reason) {
         Lease lease = leading;
         if (lease == null) {

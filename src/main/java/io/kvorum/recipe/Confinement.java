@@ -25,7 +25,7 @@ final class Confinement {
         return context;
     }
 
-    /** What the work throws becomes the failure of the future. */
+    /** Runs the work on this context. An exception that it throws fails the future. */
     <T> Future<T> run(Supplier<Future<T>> work) {
         Promise<T> result = VertxContexts.promise(vertx.getOrCreateContext());
         try {

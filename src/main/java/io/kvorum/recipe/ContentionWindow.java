@@ -3,20 +3,20 @@ package io.kvorum.recipe;
 import io.kvorum.port.Entropy;
 
 /**
- * How long a program hesitates when it hears that a lock is free. All waiting programs hear that at once, and their attempts would slow
- * down the winner. So each waits a random time within its window, and does not ask at all if it hears of a new holder meanwhile. As
- * nobody knows how many wait, the window grows with each race that was lost, and shrinks when the lock was left unused.
+ * An adaptive random delay before trying a lock that has just become free. All waiting processes learn of a release at once, and their
+ * attempts would slow down the winner. Each therefore waits a random time within its window, and skips its attempt if a new holder appears
+ * meanwhile. The number of waiters is unknown, so the window grows with each lost race, and shrinks when the lock sits unused.
  */
 final class ContentionWindow {
     /** Above zero, or a program that has never lost would always be first. */
     private static final double SMALLEST_MILLIS = 4;
 
-    /** Reached only where the nodes are slow. Otherwise a waiter hesitates no longer than one that polls. */
+    /** Reached only if the nodes are slow. Otherwise the delay is no longer than the polling interval. */
     private static final double LARGEST_MILLIS = 2500;
 
     private static final double GROWTH = 4;
 
-    /** Lets a program that has waited for long catch up with newcomers. */
+    /** Lets a process that has waited a long time catch up with newcomers. */
     private static final double AGING = 0.95;
 
     private final Entropy entropy;
@@ -32,10 +32,10 @@ final class ContentionWindow {
         return (long) (entropy.nextDouble() * millis);
     }
 
-    /** An attempt that took so long has found that another was faster. */
+    /** Grows the window after an attempt of this duration lost the race. */
     void lost(long raceMillis) {
         lastRaceMillis = raceMillis;
-        // A window below the time of an attempt spreads nothing: all have asked before the first has won.
+        // A window shorter than one attempt is useless, because all waiters would try before the first has won.
         millis = Math.max(millis, (double) raceMillis);
         scale(GROWTH);
     }
@@ -44,7 +44,7 @@ final class ContentionWindow {
         scale(1 / GROWTH);
     }
 
-    /** Another has taken the lock before this program asked, when it had been free for so long. */
+    /** Shrinks the window after another process took the lock before this one tried, given how long the lock was free. */
     void overtaken(long freeMillis) {
         scale(freeMillis > 2 * lastRaceMillis ? 0.5 : AGING);
     }

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Changes counters, with one request under way for each. Changes that come meanwhile go together in the next one, and keep their order.
- * Amounts go as one add. Anything else, and whatever a node refuses to add, goes as a read and a conditional write, which nodes of every
+ * Updates counters, with one request in flight for each. Changes that arrive meanwhile are combined, in order, into the next request.
+ * Amounts are sent as a single add. Other changes, and adds that a node rejects, use a read and a conditional write, which nodes of every
  * version understand. Used on one context.
  */
 final class Counting {
@@ -32,7 +32,7 @@ final class Counting {
 
     private final KvClient client;
 
-    /** Has a key while a request for it is under way. */
+    /** The queued changes. A key has an entry while a request for it is in flight. */
     private final Map<String, List<Change>> waiting = new HashMap<>();
 
     Counting(KvClient client) {
@@ -43,7 +43,7 @@ final class Counting {
         return submit(key, new Change(before -> Math.addExact(before, amount), amount));
     }
 
-    /** Applies a function atomically, and yields the number that the function was given. */
+    /** Applies a function atomically, and returns the previous value. */
     Future<Long> getAndUpdate(String key, LongUnaryOperator function) {
         return submit(key, new Change(function, null));
     }
@@ -59,7 +59,7 @@ final class Counting {
 
     private void send(String key, List<Change> changes) {
         waiting.put(key, new ArrayList<>());
-        // Within a future, because the counter would wait for ever behind an update that has thrown.
+        // Start inside a future, because a thrown exception would block the counter's queue forever.
         Future.succeededFuture().compose(now -> apply(key, changes)).onComplete(updated -> {
             changes.forEach(
                     change -> change.result.handle(updated.succeeded() ? change.ifWritten : updated.mapEmpty()));
@@ -124,12 +124,12 @@ final class Counting {
     }
 
     /**
-     * Many amounts as one add.
+     * Several amounts combined into one add.
      *
-     * @param bounds make the node refuse it if any step on the way would overflow
+     * @param bounds make the node reject the add if any intermediate sum would overflow
      */
     private record Sum(long amount, AddOptions bounds) {
-        /** Null unless all changes are amounts, and not all of them 0: a read creates no key. */
+        /** Combines the changes. Returns null if one is not an add, or if all amounts are 0, because a read must not create the key. */
         static Sum orNull(List<Change> changes) {
             if (changes.stream().anyMatch(change -> change.amount == null)) {
                 return null;
@@ -155,7 +155,7 @@ final class Counting {
 
     private static final class Change {
         private final LongUnaryOperator function;
-        /** What the function adds; null when it is no add. */
+        /** The amount that the function adds; null if it is not an add. */
         private final Long amount;
 
         private final Promise<Long> result = Promise.promise();

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One watch of the client, and which keys of locks it shows with a value. It is only a hint of when to ask. Used on the loop. */
+/** Uses one watch to track which lock keys have a value. This is only a hint for when to try a lock. Used on the loop. */
 final class HeldKeys {
     /** What a watch shows of a lock. */
     enum State {
@@ -23,7 +23,7 @@ final class HeldKeys {
         UNKNOWN
     }
 
-    /** After a refusal, which an upgrade or a new right may end. */
+    /** The delay before retrying a rejected watch, which an upgrade or a new permission may allow. */
     static final long REOPEN_MILLIS = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldKeys.class);
@@ -82,7 +82,7 @@ final class HeldKeys {
     }
 
     @SuppressWarnings(
-            "ReferenceEquality") // the end of a stream that was closed here may be told after the next one was opened
+            "ReferenceEquality") // a stream that was closed here may report its end after the next one has been opened
     private void ended(WatchStream which, String reason) {
         if (which == stream) {
             LOG.debug("Cannot watch {}, polling instead: {}", Json.encode(options.prefix()), reason);

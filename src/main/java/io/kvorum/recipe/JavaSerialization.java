@@ -61,7 +61,7 @@ final class JavaSerialization {
                     "Cannot serialize an object of " + value.getClass().getName() + ": " + e, e);
         }
         byte[] serialized = bytes.toByteArray();
-        // What nobody could read is not stored.
+        // Check that the value can be read back before storing it.
         Object unused = deserialize(serialized);
         return serialized;
     }
@@ -69,7 +69,7 @@ final class JavaSerialization {
     Object deserialize(byte[] bytes) {
         Filter filter = new Filter((long) bytes.length * MAX_ARRAY_ELEMENTS_PER_BYTE);
         try (ObjectInputStream in = new ApplicationObjects(bytes)) {
-            // Setting a filter replaces that of the whole JVM, whose refusals must stay.
+            // A stream's filter replaces the JVM-wide one, so merge them to keep its restrictions.
             in.setObjectInputFilter(ObjectInputFilter.merge(filter, in.getObjectInputFilter()));
             return in.readObject();
         } catch (IOException | ClassNotFoundException | StackOverflowError e) {
@@ -80,7 +80,7 @@ final class JavaSerialization {
 
     /** Checks one value, and remembers why it refused. The JDK's exception does not say. */
     private final class Filter implements ObjectInputFilter {
-        /** For all arrays together, because nested arrays are allocated before any of them is filled. */
+        /** The budget for all arrays together, because nested arrays are allocated before any of them is filled. */
         private long elementsLeft;
 
         private String refusal;

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * An {@link AsyncMap} with a key for each entry. {@code get} and {@code put} are plain requests. Whatever depends on the value before is
- * a conditional write. Writes take effect in the order of their calls, and a read waits for those before it. As in Vert.x, an argument
- * that cannot be stored is refused at once, by an exception.
+ * An {@link AsyncMap} that stores each entry in its own key. {@code get} and {@code put} are plain requests, and operations that depend on
+ * the previous value are conditional writes. Writes take effect in call order, and a read waits for earlier writes. As in Vert.x, an
+ * argument that cannot be stored throws immediately.
  */
 final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     private static final Backoff BACKOFF =
@@ -151,7 +151,7 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
         return queues.confinement().run(() -> write.apply(queues.writes(client, name)));
     }
 
-    /** Waits for the writes that were called before: those of one key, or all of them if it is null. */
+    /** Waits for the earlier writes to one key, or to all keys if it is null. */
     private Future<Void> written(String stored) {
         return queues.confinement().run(() -> queues.written(client, name, stored));
     }
@@ -163,8 +163,8 @@ final class KvAsyncMap<K, V> implements AsyncMap<K, V> {
     }
 
     /**
-     * Writes {@code next} if the condition holds, and yields what was there. Null stands for no value. {@link KvClient#update} would keep
-     * the end of the old value, whereas in Vert.x a value without a ttl lasts.
+     * Writes {@code next} if the condition holds, and returns the previous value. Null means no value. {@link KvClient#update} would keep
+     * the old expiry, whereas in Vert.x a value written without a TTL never expires.
      */
     private Future<Value> swap(K key, Predicate<Value> condition, Value next, PutOptions options) {
         String stored = stored(key);

@@ -12,8 +12,8 @@ final class KvCounter implements Counter {
     private final Function<LongUnaryOperator, Future<Long>> getAndUpdate;
 
     /**
-     * @param getAndAdd adds an amount atomically, and yields the number before
-     * @param getAndUpdate applies a function atomically, and yields the number that the function was given
+     * @param getAndAdd adds an amount atomically, and returns the previous value
+     * @param getAndUpdate applies a function atomically, and returns the previous value
      */
     KvCounter(LongFunction<Future<Long>> getAndAdd, Function<LongUnaryOperator, Future<Long>> getAndUpdate) {
         this.getAndAdd = getAndAdd;

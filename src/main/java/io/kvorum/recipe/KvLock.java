@@ -35,7 +35,7 @@ public final class KvLock implements Lock, Unlockable {
     }
 
     static KvLock of(Confinement confinement, String name, Lease lease, Consumer<Future<Void>> finishBeforeClose) {
-        // Code that knows only the interface of Vert.x cannot ask. A lease that is not renewed is meant to run out.
+        // Log a loss, because Vert.x's Lock interface cannot report it. A lease without renewal is meant to expire.
         if (lease.isRenewed()) {
             lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost. {}", Json.encode(name), reason));
         }

@@ -14,15 +14,15 @@ final class KvSession extends AbstractSession {
     private static final String TYPE = "application/vnd.kvorum.session";
     private static final long LONGEST_TTL_MILLIS = TimeUnit.DAYS.toMillis(36_500);
 
-    /** A session at one moment. A login gives the same session another id. */
+    /** A snapshot of a session. It includes the id, because a login changes that. */
     record State(String id, Value value) {}
 
     private final SessionWrites writes;
 
-    /** What the cluster is known to have held; null for a new session. */
+    /** The last state known to be stored in the cluster; null for a new session. */
     private volatile State stored;
 
-    /** What needs no write, because it is stored or on its way; null when the next put must write. */
+    /** The state that needs no write, because it is stored or being stored; null if the next put must write. */
     private volatile State clean;
 
     KvSession(VertxContextPRNG random, SessionWrites writes, long timeout, int idLength) {
@@ -47,7 +47,7 @@ final class KvSession extends AbstractSession {
             setLastAccessed(expires.minus(ttl()).toEpochMilli());
         }
         stored = state;
-        // Written anew, because the same data may come in another order once it has been read.
+        // Serialize again, because deserializing may have reordered the data.
         clean = state();
     }
 
@@ -62,7 +62,7 @@ final class KvSession extends AbstractSession {
         return Duration.ofMillis(Math.min(timeout(), LONGEST_TTL_MILLIS));
     }
 
-    /** To be called once for each put: Vert.x Web forgets a user who has just logged in when it has written that user. */
+    /** Serializes the session. Call this only once per put, because Vert.x Web forgets a newly logged-in user after serializing it. */
     State state() {
         Buffer buffer = Buffer.buffer().appendLong(timeout());
         writeDataToBuffer(buffer);
@@ -84,7 +84,7 @@ final class KvSession extends AbstractSession {
         stored = state;
     }
 
-    /** What this session has seen under the id; null when the id is new. */
+    /** The value last known to be stored under the id; null if the id is new. */
     Value storedUnder(String id) {
         State known = stored;
         return known != null && known.id().equals(id) ? known.value() : null;

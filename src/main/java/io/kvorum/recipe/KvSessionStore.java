@@ -135,7 +135,7 @@ public final class KvSessionStore implements SessionStore {
         }
     }
 
-    /** Null when the session has ended. Among siblings a delete wins, because it is a logout. */
+    /** The newest value, or null if the session has ended. Among siblings a delete wins, because it is a logout. */
     private static Value newest(GetResult read) {
         return !read.found() || read.siblings().stream().anyMatch(SiblingView::tombstone)
                 ? null
@@ -172,7 +172,7 @@ public final class KvSessionStore implements SessionStore {
                 });
     }
 
-    /** Unlike a put, this undoes neither the change nor the logout of a request that ran at the same time. */
+    /** Extends only the TTL. Unlike a put, this cannot undo a concurrent request's change or logout. */
     private Future<Void> prolong(String key, Duration ttl) {
         return client.expire(key, ttl)
                 .<Void>mapEmpty()
@@ -228,8 +228,8 @@ public final class KvSessionStore implements SessionStore {
         Future<Void> deleted =
                 write(key, () -> Retries.of(() -> client.delete(key)).mapEmpty());
         for (String newId : writes.successors(id)) {
-            // Vert.x Web answers now, but puts the new id only in its handler of this delete.
-            // A task on its context runs after that handler.
+            // Vert.x Web responds now, but puts the new id only in its handler for this delete. A task on its context
+            // runs after that handler.
             Context caller = vertx.getOrCreateContext();
             writes.expect(
                     key(newId), Future.future(put -> deleted.onComplete(any -> caller.runOnContext(put::complete))));
@@ -264,7 +264,10 @@ public final class KvSessionStore implements SessionStore {
         return confinement.run(() -> before.compose(now -> Retries.of(request)));
     }
 
-    /** An id is as good as a password, and keys show in lists, logs and backups. The hash also makes a valid key of any cookie. */
+    /**
+     * Hashes the session id, which is as sensitive as a password, because keys appear in listings, logs and backups. Hashing also turns any
+     * cookie into a valid key.
+     */
     private String key(String id) {
         try {
             return namespace.key(HexFormat.of()

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the calls of one {@link LeaderListener} in order, but lets no {@code elected} keep {@code revoked} waiting. After a grace period
- * its thread is interrupted, and after a second one {@code revoked} runs beside it. A {@link Campaign} makes no further call until both have
- * returned. Thread-safe.
+ * Runs the calls of one {@link LeaderListener} in order, but does not let {@code elected} block {@code revoked}. After one grace period the
+ * blocking call is interrupted, and after a second one {@code revoked} runs concurrently. A {@link Campaign} makes no further call until
+ * both have returned. Thread-safe.
  */
 final class LeaderCalls implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
@@ -41,7 +41,7 @@ final class LeaderCalls implements Executor {
         inOrder.execute(call);
     }
 
-    /** Runs once, on the first thread that comes. */
+    /** A listener call that runs once, on whichever thread starts it first. */
     private final class Call implements Runnable {
         private final Runnable listener;
         private final CountDownLatch returned = new CountDownLatch(1);

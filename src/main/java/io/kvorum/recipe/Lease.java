@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Renews a lock, and knows until when it is held. The time counts from when the last acknowledged write was <em>sent</em>, because no node
- * can have begun to count earlier. Only {@link #isHeld} and {@link #token} may be called outside the loop.
+ * Renews a lock and tracks its expiry. The lease counts from when the last acknowledged write was <em>sent</em>, because no node can have
+ * started counting earlier. Only {@link #isHeld} and {@link #token} may be called outside the loop.
  */
 final class Lease implements LockHandle {
-    /** A node's own default deadline. */
+    /** Matches a node's default request timeout. */
     private static final long LONGEST_REQUEST_MILLIS = 2000;
 
     private static final long SHORTEST_REQUEST_MILLIS = 250;
@@ -43,7 +43,7 @@ final class Lease implements LockHandle {
     private Scheduler.Cancellable renewal = () -> {};
     private Scheduler.Cancellable expiry = () -> {};
 
-    // Guarded by this, so that a lease which one thread has seen end is not prolonged by another.
+    // Guarded by this, so that no thread extends a lease that another has seen expire.
     private long endNanos;
     private boolean over;
 
@@ -52,10 +52,10 @@ final class Lease implements LockHandle {
         this.key = key;
         this.terms = terms;
         this.keptUntilNanos = loop.clock().nanoTime() + terms.atLeast().toNanos();
-        // A number in the value would begin anew when the key ends. Timestamps go on growing, also after the purge.
+        // A counter in the value would restart when the key expires. Timestamps keep growing, even after a purge.
         this.token = HybridTimestamp.parse(taken.timestamp()).packed();
         this.etag = taken.etag();
-        // A value without an ETag has ended already.
+        // A value without an ETag has already expired.
         this.endNanos = etag == null ? sentNanos : sentNanos + terms.lease().toNanos();
     }
 
@@ -83,7 +83,7 @@ final class Lease implements LockHandle {
         return ended.future();
     }
 
-    /** Plans the loss of the lease, and the next renewal for when a third of it has passed. */
+    /** Schedules the lease's expiry, and a renewal for when a third of the lease has passed. */
     synchronized void keep() {
         long leftMillis = planExpiry();
         if (terms.renew()) {
@@ -92,7 +92,7 @@ final class Lease implements LockHandle {
         }
     }
 
-    /** Returns the milliseconds until then. */
+    /** Schedules the lease's expiry, and returns the milliseconds until then. */
     private synchronized long planExpiry() {
         long leftMillis = Math.max(
                 0, TimeUnit.NANOSECONDS.toMillis(endNanos - loop.clock().nanoTime()));
@@ -101,7 +101,7 @@ final class Lease implements LockHandle {
         return leftMillis;
     }
 
-    /** Renews now, with other times. Yields whether the lock is still held. */
+    /** Renews now with new durations, and returns whether the lock is still held. */
     @Override
     public synchronized Future<Boolean> extend(Duration length, Duration atLeast) {
         terms = terms.lease(length).atLeast(atLeast);
@@ -198,7 +198,7 @@ final class Lease implements LockHandle {
         }
     }
 
-    /** The key stays, because the holder may need the margin to stop its work. */
+    /** Reports the loss. The key is not deleted, because the holder may need the margin to stop its work. */
     private void lose(String reason) {
         if (end()) {
             lost.complete(reason);

@@ -4,8 +4,8 @@ import io.vertx.core.Future;
 import java.time.Duration;
 
 /**
- * What stands behind a {@link KvLock}. The Vert.x cluster manager implements it; it is not intended for applications.
- * {@link #token} and {@link #isHeld} are called on any thread, and the other methods on an event loop.
+ * The implementation behind a {@link KvLock}. The Vert.x cluster manager implements it; it is not intended for applications. {@link #token}
+ * and {@link #isHeld} are called on any thread, and the other methods on an event loop.
  */
 public interface LockHandle {
     /** See {@link KvLock#token}. */

@@ -17,8 +17,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The key of a lock, as one contender reads and writes it. Every value has the contender's random id. So a read tells whether a write
- * of unknown outcome was applied.
+ * One contender's access to a lock's key. Every value that it writes has its random id, so a read shows whether a write with an unknown
+ * outcome was applied.
  */
 final class LockKey {
     static final String PREFIX = "lock:";
@@ -37,7 +37,7 @@ final class LockKey {
         this.id = new UUID(loop.entropy().nextLong(), loop.entropy().nextLong()).toString();
     }
 
-    /** Who holds the lock of this name and has not released it. */
+    /** The named lock's holder; empty if the lock is free or has been released. */
     static Future<Optional<Leader>> holder(KvClient client, String name) {
         return client.get(PREFIX + name, GetOptions.DEFAULT.linearizable())
                 .map(LockKey::document)
@@ -46,12 +46,12 @@ final class LockKey {
                         : Optional.empty());
     }
 
-    /** Reads linearizably; a null timeout is the client's. */
+    /** Reads the key linearizably. A null timeout means the client's default. */
     Future<GetResult> read(Duration timeout) {
         return client.get(key, GetOptions.DEFAULT.linearizable().timeout(timeout));
     }
 
-    /** Writes the key if it still is as it was read. Fails with {@link LockHeldException} when somebody else has it. */
+    /** Writes the key if it is unchanged since the read. Fails with {@link LockHeldException} if someone else holds the lock. */
     Future<PutResult> take(GetResult read) {
         if (read.found() && !isOurs(read)) {
             return held(describeState(read));
@@ -82,9 +82,9 @@ final class LockKey {
                 ours(true), PutOptions.DEFAULT.ifMatch(etag).timeout(timeout).ttl(ttl(lease, kept)));
     }
 
-    /** Every write covers the time for which the lock is kept, because the holder may die before its release. */
+    /** The key's TTL. It always covers the minimum hold time, because the holder may die before releasing the lock. */
     private Duration ttl(Duration lease, Duration kept) {
-        // One node's clock sets the end, and the clock of another may judge it. The margin covers their difference.
+        // One node's clock sets the expiry, and another's may check it. The margin covers their skew.
         Duration leased = lease.plus(options.margin());
         return kept.compareTo(leased) > 0 ? kept : leased;
     }
@@ -103,8 +103,8 @@ final class LockKey {
     }
 
     /**
-     * If the key is ours, deletes it, or lets it end when the time for which it is kept is over. That takes a single request unless a
-     * renewal has changed the ETag.
+     * If the key is ours, deletes it or lets it expire at the end of the minimum hold time. This takes a single request unless a renewal
+     * has changed the ETag.
      */
     Future<Void> release(String etag, Supplier<Duration> kept) {
         Duration left = kept.get();

@@ -33,7 +33,10 @@ public final class LockOptions {
         this.renew = renew;
     }
 
-    /** To look the host's name up could block an event loop. Containers have it in their environment. */
+    /**
+     * Describes this process. Takes the host name from the environment, where containers set it, because a lookup could block an event
+     * loop.
+     */
     private static String thisProcess() {
         String host = System.getenv("HOSTNAME");
         return "process " + ProcessHandle.current().pid() + (host == null ? "" : " on " + host);

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The callers of one client that wait for one lock, in the order in which they came. Only the first asks the cluster, because many
- * conditional writes of one key defeat each other. The cluster alone decides who holds the lock. Used on the loop.
+ * A FIFO queue of one client's callers that wait for the same lock. Only the first contacts the cluster, because concurrent conditional
+ * writes to one key defeat each other. The cluster alone decides who holds the lock. Used on the loop.
  *
- * <p>A release wakes the next waiter at once, before other programs can hear of it, so they would never find the lock free. Therefore the queue pauses
- * when it has had the lock for a while.
+ * <p>A release wakes the next local waiter before other processes can learn of it, which would starve them. The queue therefore pauses
+ * after it has had the lock for a while.
  */
 final class LockQueue {
     static final long LONGEST_TURN_MILLIS = 3000;
@@ -34,7 +34,7 @@ final class LockQueue {
     /** The waiters behind the first, each with the timer that ends its wait. */
     private final Map<Acquisition, Scheduler.Cancellable> behind = new LinkedHashMap<>();
 
-    /** Those of {@link #behind} whose wait ended while there was no {@link #obstacle} to tell them. */
+    /** The waiters in {@link #behind} that timed out while there was no {@link #obstacle} to report. */
     private final List<Acquisition> overdue = new ArrayList<>();
 
     private Acquisition first;
@@ -42,10 +42,10 @@ final class LockQueue {
     /** The lease that this queue took last, until it has ended. */
     private Lease holder;
 
-    /** Why the lock cannot be had; null until the first waiter has found that out. */
+    /** Why the lock is unavailable; null until the first waiter has found out. */
     private Throwable obstacle;
 
-    /** When the lock began to pass from hand to hand in this queue; null before that. */
+    /** When this queue's current run of consecutive holders began; null if there is none. */
     private Long turnStartNanos;
 
     private long pauseEndNanos;
@@ -93,8 +93,7 @@ final class LockQueue {
 
     private void makeFirst(Acquisition waiter) {
         first = waiter;
-        // A holder in this program wakes the waiter. If that takes long it asks all the same, because somebody may
-        // delete the key.
+        // A local holder wakes the waiter on release. The waiter still polls, because someone may delete the key.
         waiter.askIn(holder == null ? pauseLeftMillis() : Loop.LONGEST_BACKOFF_MILLIS);
     }
 
@@ -161,7 +160,7 @@ final class LockQueue {
         ending.forEach(this::timeOut);
     }
 
-    /** To say "held" without knowing it would hide a cluster that is down, so the waiter may have to stay for one attempt. */
+    /** Fails a waiter, or keeps it until an attempt shows the reason. Reporting "held" without knowing would hide an outage. */
     private void timeOut(Acquisition waiter) {
         if (obstacle == null) {
             overdue.add(waiter);

@@ -8,13 +8,15 @@ import java.util.function.IntSupplier;
 
 /** Follows one lock for its waiters and observers. Used on the loop. */
 final class LockWatch {
-    /** A program that has waited for a lock will often wait again, and a new watch takes the node a round of questions. */
+    /**
+     * How long an unused watch stays open. A process often waits for the same lock again, and a new watch makes the node query replicas.
+     */
     static final long LINGER_MILLIS = 10_000;
 
-    /** Who relies on a watch still asks this often, so that a lost event only delays it. */
+    /** The polling interval while relying on a watch, so that a lost event causes only a delay. */
     static final long LONGEST_TRUST_MILLIS = 5000;
 
-    /** However many locks a client waits for, it polls once in this time on average. So its renewals still get through. */
+    /** The average time between a client's polls, however many locks it waits for. This leaves capacity for its renewals. */
     private static final long MILLIS_BETWEEN_POLLS = 2;
 
     private final Loop loop;
@@ -41,18 +43,18 @@ final class LockWatch {
         return keys.state(key);
     }
 
-    /** It is kept here because it must outlast a single wait. */
+    /** The lock's contention window, which is kept here because it must outlast a single wait. */
     ContentionWindow contention() {
         return contention;
     }
 
-    /** A random time until the next question of one who relies on this watch. */
+    /** A random delay until the next poll, for a caller that relies on this watch. */
     long trustMillis() {
         long millis = new Backoff(LONGEST_TRUST_MILLIS, LONGEST_TRUST_MILLIS, loop.entropy()).delayMillis(1);
         return Math.max(millis, minPollMillis());
     }
 
-    /** A random least time between two polls of this lock, which grows with the number of locks that the client waits for. */
+    /** A randomized minimum time between polls of this lock, which grows with the number of locks that the client waits for. */
     long minPollMillis() {
         return (long) ((0.5 + loop.entropy().nextDouble()) * MILLIS_BETWEEN_POLLS * locksOfClient.getAsInt());
     }

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The locks that one client follows. A watch takes a connection, so only a few locks get their own. The others share a watch of all
- * locks, which tells much that nobody waits for and needs the right to read them all. Used on the loop.
+ * The locks that one client watches. Each watch needs a connection, so only a few locks get their own. The rest share a watch on all locks,
+ * which delivers many irrelevant events and needs permission to read them all. Used on the loop.
  */
 final class LockWatches {
     static final int MAX_OWN_WATCHES = 16;
@@ -25,7 +25,7 @@ final class LockWatches {
         this.allLocks = new HeldKeys(loop, WatchOptions.ofPrefix(LockKey.PREFIX));
     }
 
-    /** The caller must add a listener at once, because only the removal of one ends the watch. */
+    /** Returns the lock's watch. The caller must add a listener at once, because only removing a listener closes the watch. */
     LockWatch of(String name) {
         return byName.computeIfAbsent(name, this::open);
     }

@@ -7,14 +7,14 @@ import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
 
 /**
- * The one thread on which locks are taken and renewed, and its time.
+ * The single thread on which locks are acquired and renewed, with its clock and timers.
  *
- * @param client is called on that thread, and so answers there
+ * @param client is called on that thread, so its futures complete there
  */
 record Loop(KvClient client, Clock clock, Scheduler scheduler, Entropy entropy) {
     static final long LONGEST_BACKOFF_MILLIS = 500;
 
-    /** Waits for a random time that grows with the number of the attempt, so that rivals get out of step. */
+    /** Schedules a retry with randomized backoff, so that contenders do not retry in lockstep. */
     Scheduler.Cancellable afterAttempt(int number, long maxMillis, Runnable next) {
         return scheduler.after(Math.min(backoffMillis(number), maxMillis), next);
     }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** How the keys and values of a map are stored, so that each comes back as the type that it was. */
+/** Encodes a map's keys and values so that each is decoded as its original type. */
 final class MapCodec {
     private static final String TYPE = "application/vnd.kvorum.";
     private static final String BYTES = TYPE + "bytes";
@@ -142,7 +142,7 @@ final class MapCodec {
                         + (value == null ? "null" : value.getClass().getName()));
     }
 
-    /** What another program stored with a content type of its own comes as a {@link Buffer}. */
+    /** Decodes a value. One with an unknown content type, stored by another program, is returned as a {@link Buffer}. */
     Object decode(Value value) {
         String type = value.contentType();
         if (value.isJson()) {
@@ -164,7 +164,7 @@ final class MapCodec {
         };
     }
 
-    /** Bytes alone would not do, because equal JSON objects may have their members in another order. */
+    /** Compares decoded values too, because equal JSON objects may differ in the order of their members. */
     boolean same(Value one, Value other) {
         return one.equals(other) || Objects.equals(decode(one), decode(other));
     }
@@ -177,7 +177,7 @@ final class MapCodec {
 
     private static Value encodeObject(ClusterSerializable object) {
         String name = object.getClass().getName();
-        // What nobody could read is not stored.
+        // Check that a reader could instantiate the class before storing the value.
         ClusterSerializable unused = instantiate(name, object.getClass().getClassLoader());
         byte[] bytes = name.getBytes(UTF_8);
         Buffer buffer = Buffer.buffer().appendUnsignedShort(bytes.length).appendBytes(bytes);
@@ -194,7 +194,7 @@ final class MapCodec {
 
     private static ClusterSerializable instantiate(String name, ClassLoader loader) {
         try {
-            // No code of the class runs before it is known to be meant for this.
+            // The class is not initialized until it is known to be ClusterSerializable.
             return Class.forName(name, false, loader)
                     .asSubclass(ClusterSerializable.class)
                     .getConstructor()

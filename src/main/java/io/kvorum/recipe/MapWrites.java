@@ -93,11 +93,11 @@ final class MapWrites {
             batch.add(write);
         }
         Future<?> sent = batch.get(batch.size() - 1).send();
-        // In a turn of its own, because a long queue of requests that fail at once would overflow the stack.
+        // Continue in a separate task, because a long queue of requests that fail at once would overflow the stack.
         sent.onComplete(any -> scheduler.soon(() -> answered(key, queue, batch, sent.cause())));
     }
 
-    /** @param failure of the last write of the batch; null when it succeeded */
+    /** @param failure the failure of the batch's last write, or null if it succeeded */
     private void answered(String key, Deque<Write<?>> queue, List<Write<?>> batch, Throwable failure) {
         boolean unavailable = Retries.isTransient(failure);
         if (failure != null && !unavailable && batch.size() > 1) {
@@ -106,7 +106,7 @@ final class MapWrites {
             sendNext(key, queue);
             return;
         }
-        // If each write waited for a timeout of its own, the queue would grow for as long as the cluster is away.
+        // Fail the whole queue. If each write waited for its own timeout, the queue would grow throughout an outage.
         List<Write<?>> ending = unavailable ? List.copyOf(queue) : batch;
         ending.forEach(write -> queue.remove());
         if (queue.isEmpty()) {
@@ -130,7 +130,7 @@ final class MapWrites {
             this.clearBefore = clearBefore;
         }
 
-        /** A {@code clear} between two puts waits for the first, and the second waits for it. */
+        /** Whether this put makes the earlier one redundant. Not across a {@code clear}, which must run between the two. */
         boolean replaces(Write<?> earlier) {
             return mergeable && earlier.mergeable && clearBefore == earlier.clearBefore;
         }

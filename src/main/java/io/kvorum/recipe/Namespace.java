@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The keys of one map, or of one store of sessions. */
+/** The keys of one map or session store. */
 final class Namespace {
     private static final int PAGE = 1000;
 
@@ -20,7 +20,7 @@ final class Namespace {
 
     Namespace(KvClient client, String kind, String name) {
         this.client = client;
-        // Without the escape, to clear the map "a" would clear the map "a:b" too.
+        // Without escaping, clearing the map "a" would also clear the map "a:b".
         this.prefix = kind + ":" + name.replace("%", "%25").replace(":", "%3A") + ":";
     }
 

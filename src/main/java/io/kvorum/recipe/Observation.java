@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells each change of who leads an election. It reads the key, one read at a time, whenever a watch says that it was written. It polls
- * while the watch does not show what the last read did. Used on the loop.
+ * Reports each change of an election's leader. It reads the key whenever the watch reports a write, with one read in flight at a time. It
+ * polls while the watch disagrees with the last read. Used on the loop.
  */
 final class Observation {
     private static final Logger LOG = LoggerFactory.getLogger(Observation.class);

@@ -4,7 +4,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.util.function.Supplier;
 
-/** State that all recipes of one Vert.x share. It is kept in a local map, and so goes when that Vert.x is closed. */
+/** State that all recipes of one Vert.x instance share. It is kept in a local map, so it is released when that instance closes. */
 final class PerVertx {
     private PerVertx() {}
 

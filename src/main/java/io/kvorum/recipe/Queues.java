@@ -63,7 +63,7 @@ final class Queues implements Shareable {
         return maps.computeIfAbsent(new Name(client, map), key -> new MapWrites(scheduler, () -> maps.remove(key)));
     }
 
-    /** Succeeds when the writes to a map that were called so far have ended; for a key that is not null, those that touch it. */
+    /** Succeeds when the map's pending writes have ended. With a non-null key, waits only for the writes that affect it. */
     Future<Void> written(KvClient client, String map, String key) {
         MapWrites writes = maps.get(new Name(client, map));
         if (writes == null) {

@@ -6,18 +6,18 @@ import io.vertx.core.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Repeats calls where that does no harm. */
+/** Retries calls that are safe to repeat. */
 final class Retries {
     private static final int ATTEMPTS = 3;
 
     private Retries() {}
 
-    /** Whether a failure may pass by itself, or on another node. */
+    /** Whether the call may succeed later or on another node. */
     static boolean isTransient(Throwable failure) {
         return failure instanceof UnavailableException || failure instanceof UnknownOutcomeException;
     }
 
-    /** There is no pause between the attempts, because the client turns to another node when one has failed. */
+    /** Retries an idempotent call. There is no backoff, because the client fails over to another node. */
     static <T> Future<T> of(Supplier<Future<T>> idempotent) {
         return repeat(idempotent, Retries::isTransient);
     }

@@ -9,13 +9,13 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The writes of sessions that have not ended. Vert.x Web does not wait for a write before it answers, so the browser's next request may
- * be faster. All stores of a Vert.x share this, because that request may reach another instance of a verticle. Thread-safe.
+ * Tracks pending session writes. Vert.x Web responds without waiting for a write, so the browser's next request may overtake it. All stores
+ * of a Vert.x instance share this object, because that request may reach another instance of a verticle. Thread-safe.
  */
 final class SessionWrites implements Shareable {
     private record NewId(String oldId, String id) {}
 
-    /** The end of the last write of each key. */
+    /** For each key, a future that completes when its last write has ended. */
     private final Map<String, Future<Void>> writing = new ConcurrentHashMap<>();
 
     /** For the key of a new id: succeeds when its write has been added, or will not come. */
@@ -31,9 +31,9 @@ final class SessionWrites implements Shareable {
     }
 
     /**
-     * Notes a write, and returns the end of the one before it.
+     * Registers a write, and returns a future for the end of the key's previous write.
      *
-     * @param ended succeeds also when the write fails
+     * @param ended succeeds even if the write fails
      */
     Future<Void> add(String key, Future<Void> ended) {
         Future<Void> before = writing.put(key, ended);
@@ -47,7 +47,7 @@ final class SessionWrites implements Shareable {
         added.onComplete(any -> expected.remove(key, added));
     }
 
-    /** Succeeds when the writes of a key so far have ended, those that are expected too. */
+    /** Succeeds when the key's pending and expected writes have ended. */
     Future<Void> ended(String key) {
         return expected.getOrDefault(key, Future.succeededFuture())
                 .compose(added -> writing.getOrDefault(key, Future.succeededFuture()));

@@ -7,15 +7,15 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Decides by a watch when a waiter that has found the lock held asks again. The waiter stops polling only while the watch itself shows
- * the lock as held: a watch skips states, so it may never tell of the release by a holder that it has not seen. Used on the loop.
+ * Uses a watch to decide when a waiter retries a held lock. The waiter stops its frequent polling only while the watch itself shows the
+ * lock as held. A watch can skip states, so it may never report the release by a holder that it has not seen. Used on the loop.
  */
 final class Wakeups {
     private final Loop loop;
     private final Supplier<LockWatch> watches;
     private final LongConsumer askIn;
 
-    /** Null while nobody waits for another's release. So a lock without rivals costs no watch. */
+    /** Null while nobody waits for a release, so that an uncontended lock needs no watch. */
     private LockWatch watch;
 
     private Scheduler.Cancellable listening = () -> {};
@@ -27,14 +27,14 @@ final class Wakeups {
     private long freeSinceNanos;
     private long hesitationMillis;
 
-    /** @param askIn moves the next attempt of the waiter */
+    /** @param askIn reschedules the waiter's next attempt */
     Wakeups(Loop loop, Supplier<LockWatch> watches, LongConsumer askIn) {
         this.loop = loop;
         this.watches = watches;
         this.askIn = askIn;
     }
 
-    /** An attempt has found the lock held. Returns the least pause before the next one. */
+    /** Records that an attempt found the lock held, and returns the minimum pause before the next. */
     long refused() {
         if (watch == null) {
             watch = watches.get();
@@ -59,7 +59,7 @@ final class Wakeups {
         }
     }
 
-    /** Nobody waits any more. */
+    /** Stops watching, because the last waiter has left. */
     void stop() {
         listening.cancel();
         watch = null;
