@@ -3,8 +3,8 @@ package io.kvorum.port;
 import java.util.function.Consumer;
 
 /**
- * Runs blocking disk work one piece after the other, away from the caller's event loop, and brings the result back to
- * that loop. In production one named thread; in a simulation a task on virtual time.
+ * Runs blocking disk work sequentially, off the caller's event loop, and delivers the result on that loop. Production uses one named
+ * thread, and a simulation uses tasks in virtual time.
  */
 public interface Background {
     /**

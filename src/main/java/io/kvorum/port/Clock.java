@@ -1,16 +1,16 @@
 package io.kvorum.port;
 
-/** Two clocks: one that people read and that may jump, one that only goes forward. Callable from any thread. */
+/** A wall clock, which may jump, and a monotonic clock. Callable from any thread. */
 public interface Clock {
     /** Wall clock, milliseconds since 1970-01-01T00:00Z. May jump both ways. */
     long wallMillis();
 
-    /** What the fastest clock shows among this one and those of the members that agree with it. Write ids go by this time. */
+    /** The latest time among this clock and the members' clocks that agree with it. Write ids use this time. */
     default long fastestMillis() {
         return wallMillis();
     }
 
-    /** The machine's own wall clock, however wrong. It alone shows at once that the machine was suspended. */
+    /** The machine's uncorrected wall clock. Only this clock shows immediately that the machine was suspended. */
     default long machineMillis() {
         return wallMillis();
     }
@@ -18,12 +18,12 @@ public interface Clock {
     /** Monotonic clock, nanoseconds since an arbitrary origin. For deadlines and durations. */
     long nanoTime();
 
-    /** Whether most members agree with this machine's wall clock. Until then nothing may be removed because of its age or its end. */
+    /** Whether a majority of members agrees with this machine's wall clock. Until then, nothing may be removed for its age or expiry. */
     default boolean isConfirmed() {
         return true;
     }
 
-    /** Whether there are other members, and all whose clocks are known agree. A timestamp from the future is an old mistake then. */
+    /** Whether there are other members, and all known clocks agree. A timestamp in the future then stems from a past clock error. */
     default boolean allMembersAgree() {
         return false;
     }

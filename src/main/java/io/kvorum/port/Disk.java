@@ -6,36 +6,35 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One flat directory of files with the operations whose crash behaviour Kvorum relies on. All calls block but those that
- * say otherwise; none is thread-safe beyond what each says. Names are plain file names, never paths, and never derive from
- * keys. A call that fails for lack of room throws {@link DiskFullException}.
+ * A flat directory of files, with the operations whose crash behaviour Kvorum relies on. Unless stated otherwise, calls block and are not
+ * thread-safe. Names are plain file names, never paths, and are never derived from keys. A call that fails for lack of space throws
+ * {@link DiskFullException}.
  *
- * <p>What survives a crash: bytes of a file after {@link DiskFile#sync()} returned; the existence, name or absence of a
- * file after {@link #syncDirectory()} returned. Anything else may be there, partly there, or not.
+ * <p>A file's bytes survive a crash once {@link DiskFile#sync()} has returned. Its creation, renaming or deletion survives once
+ * {@link #syncDirectory()} has returned. Anything else may survive wholly, partly or not at all.
  */
 public interface Disk {
     /** Names of all files, sorted. */
     List<String> list() throws IOException;
 
-    /** Whether the file exists. */
     boolean exists(String name) throws IOException;
 
     /** Length in bytes. */
     long size(String name) throws IOException;
 
-    /** Reads from the first byte on; the caller closes it. */
+    /** Opens a file for reading from its start. The caller closes the stream. */
     InputStream read(String name) throws IOException;
 
     /**
-     * Opens for writing at any offset, creating the file when it is absent; never truncates. The caller closes it.
+     * Opens a file for writing at any offset. Creates it if necessary, and never truncates it. The caller closes it.
      *
-     * @throws NotOpenedException when there is no descriptor left for it, or it is not allowed: nothing was created then
+     * @throws NotOpenedException if descriptors have run out or permission is denied, in which case nothing was created
      */
     DiskFile open(String name) throws IOException;
 
     /**
-     * Renames atomically, replacing the target. Durable only after {@link #syncDirectory()}. A file open for writing under
-     * the target's name stays what it is, apart from the one that has the name now; a disk that cannot do that refuses.
+     * Renames atomically, replacing the target. Durable only after {@link #syncDirectory()}. An open handle to the target keeps referring
+     * to the replaced file; a disk that cannot guarantee this rejects the rename.
      */
     void rename(String from, String to) throws IOException;
 
@@ -50,7 +49,7 @@ public interface Disk {
 
     /** A file open for writing. Used by one thread at a time. */
     interface DiskFile extends AutoCloseable {
-        /** Bytes of the longest {@link #overwrite}. */
+        /** The maximum size of an {@link #overwrite}, in bytes. */
         int MAX_OVERWRITTEN = 64 * 1024;
 
         /** Current length in bytes. */
@@ -59,7 +58,6 @@ public interface Disk {
         /** Writes all remaining bytes at the offset. On an exception any prefix may have been written. */
         void write(long offset, ByteBuffer bytes) throws IOException;
 
-        /** Cuts the file to this length. */
         void truncate(long length) throws IOException;
 
         /**
@@ -69,20 +67,21 @@ public interface Disk {
         void sync() throws IOException;
 
         /**
-         * Whether {@link #overwrite} may be called now. On the owner's loop, without blocking; the answer may change from
-         * no to yes and back.
+         * Whether {@link #overwrite} may be called now; the answer can change in both directions. Called on the owner's loop, and does not
+         * block.
          */
         default boolean canOverwrite() {
             return false;
         }
 
         /**
-         * Begins to write over bytes that the file has on disk already, and to have the new ones on disk, without
-         * blocking and without a thread between. On the owner's loop, only after {@link #canOverwrite}. Until it is over
-         * nothing may be asked of the file but, by the thread that writes it, to become longer or shorter behind these bytes and to
-         * be on disk. What a crash leaves meanwhile is as after {@link #write}.
+         * Starts a durable overwrite of bytes that are already on disk, without blocking or using another thread. Call this on the owner's
+         * loop, and only after {@link #canOverwrite}.
          *
-         * @param bytes at most {@link #MAX_OVERWRITTEN}; not to be changed until it is over
+         * <p>Until it completes, only the writing thread may use the file, and only to sync it or to resize it beyond these bytes. A crash
+         * meanwhile has the same effect as after {@link #write}.
+         *
+         * @param bytes at most {@link #MAX_OVERWRITTEN} bytes, which must not change until the overwrite completes
          */
         default void overwrite(long offset, byte[] bytes, Overwriting over) {
             throw new UnsupportedOperationException("This disk does not support overwriting files");
@@ -92,15 +91,15 @@ public interface Disk {
         void close() throws IOException;
     }
 
-    /** How an {@link DiskFile#overwrite} ends: one of the three is called, on the loop that began it. */
+    /** Receives the result of an {@link DiskFile#overwrite}. Exactly one method is called, on the loop that started it. */
     interface Overwriting {
-        /** All of it is on disk. */
+        /** All bytes are on disk. */
         void landed();
 
-        /** It cannot be done this way. Any part may have been written, which the same {@link DiskFile#write} makes good. */
+        /** The overwrite was not possible, and may be partial. Repeating it with {@link DiskFile#write} repairs that. */
         void refused();
 
-        /** Means what an exception of {@link DiskFile#sync} means. */
+        /** The overwrite failed, with the same consequences as an exception from {@link DiskFile#sync}. */
         void failed(IOException cause);
     }
 }

@@ -2,7 +2,7 @@ package io.kvorum.port;
 
 import java.io.IOException;
 
-/** The disk, or the user's share of it, has no room left. Apart from other I/O errors because it passes by itself. */
+/** The disk is full, or the user's disk quota is exceeded. This has its own type because, unlike other I/O errors, it is transient. */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -3,14 +3,14 @@ package io.kvorum.port;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds out where names of hosts lead. Called, and answers, on one loop, which it never blocks. */
+/** Resolves host names. Calls and callbacks run on one event loop, which is never blocked. */
 @FunctionalInterface
 public interface Names {
     /**
-     * Looks a name up, which may take minutes when no name server answers.
+     * Resolves a name, which may take minutes if no name server responds.
      *
-     * @param found takes the addresses, at least one, the preferred one first; IPv6 ones have no brackets
-     * @param failed takes the reason when the name leads nowhere
+     * @param found receives at least one address, the preferred one first; IPv6 addresses have no brackets
+     * @param failed receives the reason if the name cannot be resolved
      */
     void lookUp(String name, Consumer<List<String>> found, Consumer<Throwable> failed);
 }

@@ -10,14 +10,14 @@ public interface Scheduler {
     Cancellable after(long delayMillis, Runnable task);
 
     /**
-     * Runs {@code task} when the loop has dealt with what has arrived by now. What begins there, a write to the disk or a
-     * call, can take along all that came in the same moment.
+     * Runs {@code task} after the loop has handled the events that have already arrived. A disk write or call started there can batch all
+     * of them.
      */
     default void soon(Runnable task) {
         after(0, task);
     }
 
-    /** A scheduled task that can be called off. */
+    /** A handle for cancelling a scheduled task. */
     @FunctionalInterface
     interface Cancellable {
         void cancel();

@@ -18,54 +18,54 @@ public interface Table {
     /** The row's value, null when there is no such row. */
     byte[] get(byte[] key) throws IOException;
 
-    /** As {@link #get} if that need not read the disk. Otherwise, and in doubt, the very array {@link #NOT_CACHED}. */
+    /** Like {@link #get}, but returns the {@link #NOT_CACHED} instance if the lookup might have to read the disk. */
     byte[] getIfCached(byte[] key) throws IOException;
 
     /** How much heap the owner should spend on a cache of rows. */
     long heapCacheBytes();
 
     /**
-     * Shows rows in order, until the visitor has had enough.
+     * Visits rows in order until the visitor stops.
      *
      * @param from inclusive
      * @param to exclusive
-     * @return where to go on, which is {@link #after} the last row shown; null when the rows ended before the visitor had enough
+     * @return the key to continue from, which is {@link #after} the last visited row; null if the rows ran out first
      */
     byte[] scan(byte[] from, byte[] to, RowVisitor rows) throws IOException;
 
     /**
-     * Changes all these rows in their order, or none.
+     * Applies the changes atomically and in order.
      *
-     * @throws DiskFullException when nothing was changed for lack of room
-     * @throws NotOpenedException when nothing was changed for lack of file descriptors
+     * @throws DiskFullException if nothing was changed for lack of space
+     * @throws NotOpenedException if nothing was changed for lack of file descriptors
      */
     void apply(List<Row> batch) throws IOException;
 
     /** Makes all batches so far durable. It may take seconds, and batches may be applied meanwhile. */
     void flush() throws IOException;
 
-    /** Gives back the room of rows that were replaced or removed. It may take hours, and batches may be applied meanwhile. */
+    /** Reclaims the space of replaced and removed rows. It may take hours, and batches may be applied meanwhile. */
     void compact() throws IOException;
 
     /**
-     * Lets more changes pile up before they are compacted, until the table is closed. That writes far less, but versions before 0.5.0
-     * would find such a table {@link #isBehind behind}. Called by the thread that applies, and needs no room.
+     * Lets more changes accumulate before they are compacted, until the table is closed. That writes far less, but versions before 0.5.0
+     * would find such a table {@link #isBehind behind}. Called by the thread that applies batches, and needs no disk space.
      */
     void deferCompactions();
 
     /**
-     * Tells the table whether a {@link #compact} will follow the present removals, so that it need not compact for their
-     * sake meanwhile. Cheap unless that changes. Called by the thread that applies, and needs no room.
+     * Tells the table whether a {@link #compact} will follow the current removals, so that it need not compact for them meanwhile. Cheap
+     * unless the value changes. Called by the thread that applies batches, and needs no disk space.
      */
     void expectCompaction(boolean isExpected);
 
-    /** Whether further batches would soon have to wait for compaction. Cheap; asked by the thread that applies. */
+    /** Whether further batches would soon have to wait for compaction. Cheap; called by the thread that applies batches. */
     boolean isBehind();
 
-    /** Whether compaction is at least halfway to being {@linkplain #isBehind behind}. Asked by the thread that applies. */
+    /** Whether compaction is at least halfway to being {@linkplain #isBehind behind}. Called by the thread that applies batches. */
     boolean isLagging();
 
-    /** The smallest key behind this one. */
+    /** The smallest key that sorts after this one. */
     static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
@@ -78,7 +78,7 @@ public interface Table {
     @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
     record Row(byte[] key, byte[] value) {}
 
-    /** Sees the rows of a scan. It may keep the arrays and read the table, but changes neither. */
+    /** Receives the rows of a scan. It may keep the arrays and read the table, but must change neither. */
     @FunctionalInterface
     interface RowVisitor {
         /** Removed rows leave markers until a compaction, and a scan must pass each of them. */
@@ -88,8 +88,8 @@ public interface Table {
         boolean visit(byte[] key, byte[] value) throws IOException;
 
         /**
-         * The scan has passed {@link #MARKERS_PER_REPORT} deletion markers, of which this is the last. Returns whether it should go on;
-         * if not, it ends as if it had shown this row.
+         * Called after the scan has skipped {@link #MARKERS_PER_REPORT} deletion markers, with the last one's key. Returns whether to
+         * continue; if not, the scan ends as if it had visited this row.
          */
         default boolean skipped(byte[] key) {
             return true;

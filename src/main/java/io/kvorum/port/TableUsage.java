@@ -1,18 +1,18 @@
 package io.kvorum.port;
 
 /**
- * What a {@link Table} takes of the machine, in bytes.
+ * A {@link Table}'s disk and memory usage, in bytes.
  *
  * @param bytes its rows, in files and in write buffers
- * @param workingBytes the disk space that flushes and compactions may need for a while
- * @param workingBytesInUse the part of it that they have taken at present
+ * @param workingBytes the temporary disk space that flushes and compactions may need
+ * @param workingBytesInUse the part of that space currently in use
  * @param pendingCompactionBytes what compaction has yet to rewrite
  * @param memoryBytes its cache and write buffers
  */
 public record TableUsage(
         long bytes, long workingBytes, long workingBytesInUse, long pendingCompactionBytes, long memoryBytes) {
 
-    /** Without a table. */
+    /** The usage when there is no table. */
     public static final TableUsage NONE = new TableUsage(0, 0, 0, 0, 0);
 
     /** The free space that writes must leave to the table now. */

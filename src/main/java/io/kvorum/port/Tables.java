@@ -6,12 +6,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The {@link Table}s of a data directory, numbered from 1. There is more than one only while a start copies records. Calls block.
- * Whoever made this object closes the tables.
+ * The {@link Table}s of a data directory, numbered from 1. There are several only while records are copied at startup. Calls block. The
+ * creator of this object closes the tables.
  */
 public interface Tables {
 
-    /** Of a directory that cannot have any. */
+    /** Used for a directory without support for tables. */
     Tables NONE = new Tables() {
         @Override
         public List<Long> list() {
@@ -74,22 +74,22 @@ public interface Tables {
     Table create(long number) throws IOException;
 
     /**
-     * Opens a table that is not open. That needs no room, and no file changes before the first write.
+     * Opens a closed table. This needs no disk space, and no file changes before the first write.
      *
-     * @throws DamagedTableException also when it is missing
+     * @throws DamagedTableException if the table is damaged or missing
      */
     Table open(long number) throws IOException;
 
     /** Closes and deletes a table. A crash may leave any part of it. */
     void delete(long number) throws IOException;
 
-    /** Closes a table and keeps its files under a name with this ending, which {@link #list} ignores. */
+    /** Closes a table and renames it with this suffix, so that {@link #list} ignores it. */
     void setAside(long number, String ending) throws IOException;
 
-    /** The files with the rows of a table, for the salvage of one that cannot be read as a whole. */
+    /** A table's data files, for salvaging a table that cannot be read as a whole. */
     List<TableFile> files(long number) throws IOException;
 
-    /** Of the newest open table. Callable from any thread. */
+    /** The usage of the newest open table. Callable from any thread. */
     TableUsage usage() throws IOException;
 
     /** One file of a table. Other files may have replaced or removed its rows. */
@@ -97,9 +97,9 @@ public interface Tables {
     interface TableFile {
 
         /**
-         * Shows the rows that can be read, in any order.
+         * Passes on the readable rows, in any order.
          *
-         * @throws DamagedTableException after that, when there are others
+         * @throws DamagedTableException afterwards, if some rows were unreadable
          */
         void read(Consumer<Table.Row> rows) throws IOException;
     }
