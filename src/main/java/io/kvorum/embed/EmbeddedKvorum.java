@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * A Kvorum node that runs inside an application's own Vert.x. It serves HTTP like any other node, unless {@code http.port} is
- * -1, and any verticle of the application may use it over the event bus, with {@link #client()} or with plain JSON messages.
+ * -1. Any verticle of the application may use it over the event bus, with {@link #client()} or with plain JSON messages.
  *
  * <p>May be used from any thread. Several nodes may live in one Vert.x as long as their ids, ports and data directories
  * differ. When Vert.x closes, the application's verticles stop first, and have 20 seconds in which they can still use the node.
@@ -42,15 +42,15 @@ public final class EmbeddedKvorum {
     }
 
     /**
-     * Starts a node, and logs as warnings what is legal but risky about its configuration. If Vert.x uses
-     * vertx-micrometer-metrics, the node's meters also appear in its default registry.
+     * Starts a node, and logs warnings about risky settings. If Vert.x uses vertx-micrometer-metrics, the node's meters also appear in its
+     * default registry.
      *
      * <p>The node outlives a verticle that calls this, unless that verticle's deployment fails.
      *
-     * @param config of a cluster best by {@link ConfigLoader#fromJson(io.vertx.core.json.JsonObject)}, which derives three
-     *     copies of each key from the peers; {@link KvorumConfig#with} does not
-     * @return completes when the node serves requests; fails when it cannot start, with nothing left behind. It fails with an
-     *     {@code IllegalStateException} if this Vert.x has a node with the same id
+     * @param config the configuration. For a cluster, prefer {@link ConfigLoader#fromJson(io.vertx.core.json.JsonObject)}, which defaults
+     *     to three copies of each key if there are peers; {@link KvorumConfig#with} does not
+     * @return a future that completes when the node serves requests. If the node cannot start, it fails and leaves nothing behind. It fails
+     *     with an {@code IllegalStateException} if this Vert.x has a node with the same id
      */
     public static Future<EmbeddedKvorum> start(Vertx vertx, KvorumConfig config) {
         Libraries.requireForNode();
@@ -88,8 +88,8 @@ public final class EmbeddedKvorum {
     }
 
     /**
-     * A client of this node over the event bus, where no account is asked for; shared, closed with the node. With {@code
-     * access.bus=false} its requests fail and say so.
+     * Returns this node's shared event bus client, which needs no account and is closed with the node. With {@code access.bus=false}, its
+     * requests fail with an explanation.
      */
     public KvClient client() {
         return client;
@@ -100,12 +100,15 @@ public final class EmbeddedKvorum {
         return id;
     }
 
-    /** The port of the HTTP API: the one that was free when the configuration said 0, and -1 when it said so, which opens none. */
+    /** Returns the HTTP port. If 0 was configured, this is the port that was chosen; -1 means that HTTP is disabled. */
     public int port() {
         return node.port();
     }
 
-    /** Fails when the node cannot go on, for example because an fsync failed; it answers nothing then and should be stopped. */
+    /**
+     * Returns a future that fails if the node cannot continue, for example after a failed fsync. The node then serves no requests and
+     * should be stopped.
+     */
     public Future<Void> failure() {
         return node.failure();
     }

@@ -2,7 +2,7 @@ package io.kvorum.failure;
 
 import java.util.regex.Pattern;
 
-/** Words socket errors alike on every transport. */
+/** Describes socket errors in the same words on every transport. */
 public final class SocketErrors {
     /** What Netty's native transports put before the system's own description. */
     private static final Pattern SYSTEM_CALL =

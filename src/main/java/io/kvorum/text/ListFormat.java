@@ -3,7 +3,7 @@ package io.kvorum.text;
 import java.util.Collection;
 import java.util.List;
 
-/** Writes a list as it stands in an English sentence. */
+/** Formats a list for use in an English sentence. */
 public final class ListFormat {
     private ListFormat() {}
 
