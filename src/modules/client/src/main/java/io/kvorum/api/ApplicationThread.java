@@ -6,10 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
-/** Where code of the application runs that a request needs midway, such as the function of an update. */
+/** Runs application code that a request needs while it is in progress, such as an update's function. */
 interface ApplicationThread {
 
-    /** The result fails with what the work throws, and when nobody is left to run it. */
+    /** Runs the work. The result fails if the work throws, or if the caller has stopped waiting. */
     <T> CompletableFuture<T> run(Supplier<T> work);
 
     /**
@@ -41,7 +41,7 @@ interface ApplicationThread {
         };
     }
 
-    /** Unlike {@code completeAsync}, it does not wrap what the work throws. */
+    /** Completes the result with the work's outcome. Unlike {@code completeAsync}, this does not wrap an exception. */
     static <T> void complete(CompletableFuture<T> result, Supplier<T> work) {
         try {
             result.complete(work.get());

@@ -6,13 +6,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One call of the client, which {@link Caller} runs blocking or as a stage.
+ * One client call, which {@link Caller} runs either blocking or as a stage.
  *
- * @param name what a {@link CallListener} is told
- * @param isWrite whether something may be applied although the caller has stopped waiting
- * @param request sends it. It is given the thread for code of the application that must run meanwhile
+ * @param name the operation name that is reported to a {@link CallListener}
+ * @param isWrite whether something may be applied even after the caller has stopped waiting
+ * @param request sends the request, given the thread on which to run any application code
  * @param result converts the answer, outside the event loops
- * @param discard is given an answer for which nobody waits any more
+ * @param discard releases an answer that the caller no longer waits for
  */
 record Call<A, T>(
         String name,

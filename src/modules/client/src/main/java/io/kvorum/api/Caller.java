@@ -33,12 +33,12 @@ final class Caller {
     @SuppressWarnings("ThreadLocalUsage") // a listener of one client may well wait for another client
     private final ThreadLocal<Boolean> isAwaited = new ThreadLocal<>();
 
-    /** While it is closing, the listeners of candidates may still make calls. */
+    /** While the client is closing, election listeners may still make calls. */
     private volatile boolean closing;
 
     private volatile boolean closed;
 
-    /** @param executor is handed the completion of each stage, on a thread that may block */
+    /** @param executor runs the completion of each stage. It is called on a thread that may block */
     Caller(KvConnection connection, CallListener listener, Executor executor) {
         this.executor = executor;
         this.connection = connection;
@@ -103,7 +103,10 @@ final class Caller {
         return outcome;
     }
 
-    /** No event loop calls the application's executor, because that may block or run the task on the spot. */
+    /**
+     * Hands tasks to the application's executor from a pool thread. An event loop must not, because the executor may block or run them
+     * inline.
+     */
     private Executor stageExecutor() {
         Executor own = bridge.stages();
         return task -> own.execute(() -> {
@@ -130,12 +133,12 @@ final class Caller {
         }
     }
 
-    /** Runs code of the application on a thread that may block, and that no stage or watch listener holds up. */
+    /** Runs application code on a thread that may block, and that no stage or watch listener can delay. */
     void callBack(Runnable task) {
         bridge.notices().execute(task);
     }
 
-    /** Runs a listener of an election. The client underneath waits for it before it lets a candidate go. */
+    /** Runs an election listener, and marks this thread because a resignation waits for the listener. */
     void runAwaited(Runnable listener) {
         isAwaited.set(true);
         try {
@@ -154,7 +157,7 @@ final class Caller {
         }
     }
 
-    /** The task runs when the client is closed, unless it is forgotten before. */
+    /** Registers a task that runs when the client closes. */
     void atClose(Runnable task) {
         atClose.add(task);
         if (closing) {
@@ -162,7 +165,7 @@ final class Caller {
         }
     }
 
-    /** Returns whether the task was still known. */
+    /** Unregisters a close task, and returns whether it was still registered. */
     boolean forget(Runnable task) {
         return atClose.remove(task);
     }

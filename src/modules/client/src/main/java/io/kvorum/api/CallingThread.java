@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 
-/** Lets a thread that waits for an answer run the application's code, which so keeps its thread locals. */
+/** Runs application code on the thread that is waiting for the answer, so that the code sees its own thread locals. */
 final class CallingThread implements ApplicationThread {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();

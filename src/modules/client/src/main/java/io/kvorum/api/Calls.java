@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Says for each method, once for its blocking and its asynchronous form, what the client underneath is asked. */
+/** Maps each API method to a request on the underlying client. The blocking and asynchronous APIs share these definitions. */
 final class Calls {
     private final KvClient client;
     private final RawClient raw;
@@ -95,7 +95,7 @@ final class Calls {
         return whether("expire", () -> client.expire(key, quorums.forPut(options)), FailureCode.NOT_FOUND);
     }
 
-    /** A write for which one refusal means false. */
+    /** A write that returns true on success, and false if it fails with the given code. */
     private static Call<?, Boolean> whether(String name, Supplier<Future<?>> write, FailureCode no) {
         return Call.write(
                 name,
@@ -118,7 +118,7 @@ final class Calls {
         UnaryOperator<io.kvorum.version.Value> converted = before -> {
             last.set(change.apply(before == null ? null : conversion.of(key).decode(before, type)));
             io.kvorum.version.Value after = last.get() == null ? null : conversion.encodeLike(before, last.get(), type);
-            // Compared as stored, because the function may have changed its argument and returned it.
+            // Compare the encoded values, because the function may have modified its argument and returned it.
             return Objects.equals(after, before) && !options.setsExpiry() ? before : copy(after);
         };
         Function<ApplicationThread, Future<io.kvorum.version.Value>> request = application -> client.updateAsync(
@@ -128,7 +128,7 @@ final class Calls {
         return new Call<>("update", true, request, stored -> last.get(), stored -> {});
     }
 
-    /** The client underneath writes nothing when it gets the very object that it has read. */
+    /** Forces a write, which the underlying client skips if it gets back the same instance that it read. */
     private static io.kvorum.version.Value copy(io.kvorum.version.Value value) {
         return value == null ? null : new io.kvorum.version.Value(value.bytes(), value.contentType(), value.isJson());
     }
@@ -184,7 +184,7 @@ final class Calls {
         return new Call<>("mirror", false, request, mirror -> new RunningMirror(mirror, conversion), KvMirror::close);
     }
 
-    /** It counts as a read, because a lock that comes too late for its caller is released. */
+    /** Acquiring a lock counts as a read, because a lock that arrives too late for its caller is released. */
     Call<?, FencedLock> lock(String name, LockOptions options) {
         Supplier<Future<HeldLock>> request =
                 () -> shared.lock(name, options.forLock()).map(lock -> new HeldLock(name, lock, caller));
@@ -212,7 +212,7 @@ final class Calls {
         return Call.read("leader", () -> shared.election(name).leader(), leader -> leader.map(Leader::holder));
     }
 
-    /** A node that is not ready answers {@code /health} too, so the question for readiness has to find the node. */
+    /** Checks readiness first, to fail over to a ready node. A node that is not ready also responds to {@code /health}. */
     Call<?, Health> health() {
         Function<JsonObject, Future<JsonObject>> details = ready -> raw.health()
                 .recover(failure -> Failures.is(failure, FailureCode.FORBIDDEN)

@@ -4,7 +4,7 @@ import io.kvorum.recipe.KvElection;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A candidate of a {@link KvElection} for the threads of an application. */
+/** Adapts a {@link KvElection} candidate for use on application threads. */
 final class Candidacy implements Candidate {
     private final String name;
     private final Caller caller;

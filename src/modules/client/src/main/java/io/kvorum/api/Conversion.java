@@ -19,7 +19,7 @@ final class Conversion {
 
     private final JsonCodec codec;
 
-    /** For messages; null when the value is that of no key. */
+    /** The key to name in error messages; null if the value has none. */
     private final String key;
 
     Conversion(JsonCodec codec) {
@@ -31,7 +31,7 @@ final class Conversion {
         this.key = key;
     }
 
-    /** The same, with failures that name this key. */
+    /** A copy whose errors name this key. */
     Conversion of(String key) {
         return new Conversion(codec, key);
     }
@@ -66,10 +66,10 @@ final class Conversion {
     }
 
     /**
-     * Encodes the result of an update in the form of the value that it replaces, if it can be read back from that form.
+     * Encodes an update's result in the format of the value that it replaces, if it can be read back from that format.
      *
-     * @param before null when the key had no value
-     * @param type as which the update has read the value
+     * @param before null if the key had no value
+     * @param type the type as which the update read the value
      */
     io.kvorum.version.Value encodeLike(io.kvorum.version.Value before, Object value, Class<?> type) {
         io.kvorum.version.Value after = encode(value);
@@ -99,7 +99,7 @@ final class Conversion {
         return isVerbatim || isScalar || beginsLikeDocument(text) ? io.kvorum.version.Value.text(text) : after;
     }
 
-    /** Empty for text that is no JSON, and for a JSON string, which would lose its quotes. */
+    /** Parses text as a JSON value. Empty if it is not JSON, or is a JSON string, which would lose its quotes. */
     private static Optional<io.kvorum.version.Value> document(String text) {
         try {
             return Optional.of(io.kvorum.version.Value.json(text)).filter(io.kvorum.version.Value::isJson);
@@ -160,7 +160,7 @@ final class Conversion {
         return isPlainText ? fromPlainText(text, type) : codec.fromJson(text, type);
     }
 
-    /** Nodes keep a JSON string, such as an enum or a date, as its text. But people also put whole documents as text. */
+    /** Decodes plain text, which may be a JSON string such as an enum or a date, or a whole document that was stored as text. */
     private Object fromPlainText(String text, Type type) throws IOException {
         if (!beginsLikeDocument(text)) {
             return codec.fromJson(Json.encode(text), type);

@@ -15,7 +15,7 @@ final class Decimals {
 
     private Decimals() {}
 
-    /** The new document, with the old digits wherever it has just the double that they were read as. */
+    /** Restores the original digits of each decimal that changed only by being rounded to a double. */
     static String restore(String before, String after) {
         Map<String, Decimal> old = byPointer(before);
         if (old.isEmpty()) {
@@ -34,7 +34,7 @@ final class Decimals {
         return restored.append(after, copied, after.length()).toString();
     }
 
-    /** In their order; none for text that is no JSON. */
+    /** The document's decimals by JSON pointer, in order; empty if the text is not JSON. */
     private static Map<String, Decimal> byPointer(String json) {
         Map<String, Decimal> found = new LinkedHashMap<>();
         try (JsonParser parser = JSON.createParser(json.toCharArray())) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Supplier;
 
-/** Reads a {@link KeyStream} in portions, for one thread that blocks. Between portions the stream is paused and holds no resource. */
+/** A blocking iterator over a {@link KeyStream}, for one thread. Between portions, the stream is paused and holds no resources. */
 final class EntryIterator implements Iterator<KeyEntry> {
     private static final int PORTION_KEYS = 1000;
     private static final long PORTION_BYTES = 4 << 20;
@@ -36,7 +36,7 @@ final class EntryIterator implements Iterator<KeyEntry> {
     @Override
     public boolean hasNext() {
         while (!portion.hasNext() && !isLast) {
-            // To go on after an interrupt would skip the portion that was under way.
+            // Continuing after an interrupt would skip the portion that was in flight.
             if (failure != null) {
                 throw failure;
             }
@@ -71,7 +71,7 @@ final class EntryIterator implements Iterator<KeyEntry> {
                     entries.add(entry);
                     bytes[0] += entry.siblings().isEmpty() ? 0 : entry.bytes();
                     if (entries.size() == PORTION_KEYS || bytes[0] >= PORTION_BYTES) {
-                        // The end or a failure is told to the next portion.
+                        // The next portion receives the end of the stream or its failure.
                         keys.pause().endHandler(null).exceptionHandler(null);
                         read.complete(new Portion(entries, false));
                     }

@@ -4,13 +4,13 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.failure.FailureCode;
 import java.util.concurrent.TimeoutException;
 
-/** Gives the failures of the client underneath the types of this package. Whether a write may have been applied is decided there. */
+/** Converts the underlying client's exceptions to this package's types. That client decides whether a write may have been applied. */
 final class Failures {
     private static final String INTERRUPTED = "interrupted";
 
     private Failures() {}
 
-    /** What is no failure of a request, such as that of the application's own function, stays as it is. */
+    /** Converts a request's failure. Other exceptions, such as those from the application's own function, are returned unchanged. */
     static Throwable of(Throwable failure, boolean isWrite) {
         if (failure instanceof io.kvorum.client.UnknownOutcomeException && !isWrite) {
             return new UnavailableException(failure.getMessage());

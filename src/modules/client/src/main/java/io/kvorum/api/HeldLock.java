@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A {@link KvLock} for the threads of an application. */
+/** Adapts a {@link KvLock} for use on application threads. */
 final class HeldLock implements FencedLock, Unlockable {
     private final String name;
     private final KvLock lock;

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.TimeZone;
 import java.util.stream.Stream;
 
-/** The application's Jackson, 2 or 3. It is called by reflection, because the Jackson that this jar carries has other names. */
+/** A codec for the application's Jackson 2 or 3. It uses reflection, because the Jackson in this jar is relocated to other packages. */
 final class JacksonCodec implements JsonCodec {
     // Joined at run time: relocation rewrites a constant that looks like the name of a package.
     private static final String JACKSON_2 = String.join(".", "com", "fasterxml", "jackson", "databind");
     private static final String JACKSON_3 = String.join(".", "tools", "jackson", "databind");
     private static final String MAPPER = ".ObjectMapper";
 
-    // By Jackson's defaults for these, a ZonedDateTime or OffsetDateTime comes back in UTC.
+    // With the defaults of these features, a ZonedDateTime or OffsetDateTime is read back in UTC.
     private static final String WRITE_ZONE = "WRITE_DATES_WITH_ZONE_ID";
     private static final String READ_AS_UTC = "ADJUST_DATES_TO_CONTEXT_TIME_ZONE";
 
@@ -49,7 +49,7 @@ final class JacksonCodec implements JsonCodec {
                 + mapper.getClass().getName() + "; to use another mapper, implement JsonCodec");
     }
 
-    /** Looks for Jackson at the first object, so that a program that stores only text neither needs it nor waits for it. */
+    /** Loads Jackson on first use, so that a program that stores only text neither needs it nor waits for it. */
     static JsonCodec whenNeeded() {
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         return new JsonCodec() {
@@ -118,13 +118,13 @@ final class JacksonCodec implements JsonCodec {
         return builder.getClass().getMethod("build").invoke(builder);
     }
 
-    /** With two defaults of Jackson 3: dates are ISO text, and a member that a newer version of the application wrote is skipped. */
+    /** Creates a mapper with two of Jackson 3's defaults: ISO dates, and skipping unknown fields that a newer application version wrote. */
     private static Object newJackson2(ClassLoader application) throws ReflectiveOperationException {
         Class<?> mapperClass = Class.forName(JACKSON_2 + MAPPER, true, application);
         Object mapper = mapperClass.getConstructor().newInstance();
         Object jdkTypes = JdkTypesModule.create(application, JACKSON_2, ".deser.std.StdDelegatingDeserializer");
         mapperClass.getMethod("registerModules", Iterable.class).invoke(mapper, List.of(jdkTypes));
-        // The class loader of this thread, which may be one of any executor, need not see the modules.
+        // This thread may belong to any executor, so its class loader may not see the modules.
         Object modules = mapperClass.getMethod("findModules", ClassLoader.class).invoke(null, application);
         mapperClass.getMethod("registerModules", Iterable.class).invoke(mapper, modules);
         configure(mapper, ".SerializationFeature", "WRITE_DATES_AS_TIMESTAMPS", false);
@@ -143,7 +143,7 @@ final class JacksonCodec implements JsonCodec {
                 .invoke(mapper, features.getField(feature).get(null), on);
     }
 
-    /** Jackson 2 writes the local day and reads it as one in UTC, which begins on the day before in America. */
+    /** Jackson 2 writes an SQL date in the local zone but reads it in UTC, which in the Americas yields the previous day. */
     private static void readSqlDatesLocally(Object mapper) throws ReflectiveOperationException {
         Optional<Class<?>> sqlDate = load("java.sql.Date", ClassLoader.getPlatformClassLoader());
         if (sqlDate.isPresent()) {

@@ -1,6 +1,6 @@
 package io.kvorum.api;
 
-/** An object is to be converted, and there is nothing to do it with. */
+/** An object needs converting to or from JSON, but no usable mapper is available. */
 final class NoJsonMapperException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

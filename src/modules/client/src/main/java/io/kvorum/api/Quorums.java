@@ -5,10 +5,10 @@ import io.kvorum.client.GetOptions;
 import io.kvorum.client.PutOptions;
 
 /**
- * The quorums of requests whose options name none.
+ * The client's default quorums, for requests that specify none.
  *
- * @param r null leaves it to the node
- * @param w null leaves it to the node
+ * @param r null for the node's default
+ * @param w null for the node's default
  */
 record Quorums(String r, String w) {
 

@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Shows a {@link KvMirror} in the types of this package. */
+/** Adapts a {@link KvMirror} to this package's types. */
 final class RunningMirror implements Mirror {
     private final KvMirror mirror;
     private final Conversion conversion;
@@ -69,7 +69,7 @@ final class RunningMirror implements Mirror {
         mirror.close();
     }
 
-    /** Its streams promise no size, because keys may come and go while they run. */
+    /** A live view of the mirror. Its streams have no known size, because keys may be added or removed while they run. */
     private final class View extends AbstractMap<String, io.kvorum.api.Entry> {
         @Override
         public io.kvorum.api.Entry get(Object key) {
