@@ -1,11 +1,11 @@
 package io.kvorum.check;
 
-import io.kvorum.version.Dot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.version.ConflictPolicy;
+import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.VectorClock;
 import java.util.List;

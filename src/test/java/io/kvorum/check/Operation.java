@@ -59,7 +59,7 @@ final class Operation {
     }
 
     /** A repeat that meets a later write is not stored, so no clock ever includes it. Reads must still show that later write. */
-boolean wasReplacedAtOnce() {
+    boolean wasReplacedAtOnce() {
         return VectorClock.of(Dot.NONE).equals(clock);
     }
 

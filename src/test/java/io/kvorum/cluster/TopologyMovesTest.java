@@ -1,6 +1,5 @@
 package io.kvorum.cluster;
 
-import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Topologies.applied;
 import static io.kvorum.testing.Topologies.calledOff;
 import static io.kvorum.testing.Topologies.founded;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopologyMovesTest {

@@ -1,11 +1,11 @@
 package io.kvorum.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.Http;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The policy that a node adopts must reach all its parts, although most of them start before it finds its cluster. */

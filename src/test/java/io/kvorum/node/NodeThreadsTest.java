@@ -1,6 +1,5 @@
 package io.kvorum.node;
 
-import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,6 +46,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -93,7 +93,8 @@ class FileDiskTest extends DiskContract {
     }
 
     private static Process startHolder(Path directory) throws IOException {
-        return new ProcessBuilder(Java.shortLived("-cp", System.getProperty("java.class.path"), Holder.class.getName(), directory.toString()))
+        return new ProcessBuilder(Java.shortLived(
+                        "-cp", System.getProperty("java.class.path"), Holder.class.getName(), directory.toString()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
     }

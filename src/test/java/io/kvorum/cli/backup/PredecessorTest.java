@@ -1,6 +1,5 @@
 package io.kvorum.cli.backup;
 
-import org.junit.jupiter.api.Tag;
 import static io.kvorum.cli.backup.BackupJob.values;
 import static io.kvorum.cli.backup.FakeBackupPages.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

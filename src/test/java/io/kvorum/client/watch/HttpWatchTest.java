@@ -1,6 +1,5 @@
 package io.kvorum.client.watch;
 
-import org.junit.jupiter.api.Tag;
 import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;

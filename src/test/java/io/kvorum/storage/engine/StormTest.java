@@ -1,6 +1,5 @@
 package io.kvorum.storage.engine;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
@@ -11,6 +10,7 @@ import io.kvorum.storage.StorageSettings;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.Seeds;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long lives with everything that can go wrong in random order, and the store held to its word after each. */

@@ -1,6 +1,5 @@
 package io.kvorum.storage.recovery;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The power goes at every single operation on the disk, and of what was not synced any part survives. */

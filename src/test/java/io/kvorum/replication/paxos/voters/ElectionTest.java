@@ -1,6 +1,5 @@
 package io.kvorum.replication.paxos.voters;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.AcceptorState;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Voters with different wishes propose at once. Messages come late, twice or never, disks refuse, and nodes crash or lose their data. */
