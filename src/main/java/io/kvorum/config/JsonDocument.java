@@ -170,7 +170,7 @@ final class JsonDocument {
         try {
             return switch (parser.currentToken()) {
                 case VALUE_STRING -> NODES.textNode(parser.getText());
-                case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
+                case VALUE_NUMBER_INT -> integer(parser);
                 case VALUE_NUMBER_FLOAT ->
                     NODES.numberNode(parser.getDecimalValue().stripTrailingZeros());
                 case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
@@ -179,6 +179,14 @@ final class JsonDocument {
         } catch (NumberFormatException | ArithmeticException e) {
             throw new JsonParseException(parser, "a number is out of range", parser.currentTokenLocation());
         }
+    }
+
+    private static JsonNode integer(JsonParser parser) throws IOException {
+        return switch (parser.getNumberType()) {
+            case INT -> NODES.numberNode(parser.getIntValue());
+            case LONG -> NODES.numberNode(parser.getLongValue());
+            default -> NODES.numberNode(parser.getBigIntegerValue());
+        };
     }
 
     private ObjectNode object(JsonParser parser, String path) throws IOException {
