@@ -9,7 +9,7 @@
 #
 # What clients do wrong sets none of them off. A restart may break every rule for a moment, so most wait some minutes.
 #
-# A dead node raises one alert: KvorumNodeDown, or KvorumNodesMissing if its target has vanished. KvorumPeerUnreachable fires once for
+# A dead node raises only KvorumNodeDown, or KvorumNodesMissing if its target has vanished. KvorumPeerUnreachable fires once for
 # each running node that others cannot reach. If most nodes reach none of a zone's nodes, one KvorumNodeDown with a zone label replaces
 # the alerts about them. It and KvorumNodesMissing carry all labels of the targets except instance and pod, so another label that differs
 # between targets gives one alert for each value.
