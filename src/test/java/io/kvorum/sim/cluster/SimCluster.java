@@ -86,6 +86,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private final Map<String, Long> calls = new HashMap<>();
     private final List<Consumer<String>> reservedPurgeListeners = new ArrayList<>();
     private BiConsumer<Wire.Call, Wire.Reply> replyListener = (call, reply) -> {};
+    private BiConsumer<SimNode, BusMessage<?>> busListener = (node, message) -> {};
     private long lastLossNanos = -1;
     private final Set<String> pagesAskedFor = new HashSet<>();
     /** Another cluster that wrong addresses can reach; null if there is none. */
@@ -561,6 +562,7 @@ public final class SimCluster implements SimWire.WireSpy {
 
     /** What shows in no call between nodes: values that are set aside, and the purge of a member that a move has left alone. */
     void noteBusMessage(SimNode node, BusMessage<?> message) {
+        busListener.accept(node, message);
         if (message instanceof StorageMessages.SetAside aside) {
             aside.records().stream().filter(record -> hasHistory(record.key())).forEach(record -> record.versioned()
                     .values()
@@ -610,6 +612,11 @@ public final class SimCluster implements SimWire.WireSpy {
     /** The listener hears each response between nodes, as it is sent. */
     public void onReply(BiConsumer<Wire.Call, Wire.Reply> listener) {
         replyListener = listener;
+    }
+
+    /** The listener hears each message between the parts of a node, as it is sent. */
+    public void onBusMessage(BiConsumer<SimNode, BusMessage<?>> listener) {
+        busListener = listener;
     }
 
     private static String brief(Buffer body) {

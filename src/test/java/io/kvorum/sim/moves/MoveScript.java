@@ -120,6 +120,11 @@ public final class MoveScript {
         return new MoveScript(founders).found();
     }
 
+    /** Like {@link #of}, with tombstones that are purged after a minute. */
+    public static MoveScript purging(int founders) {
+        return new MoveScript(founders).configure(PURGING).found();
+    }
+
     /** Founders at rest, in a cluster that stays at this level. */
     public static MoveScript atLevel(int level, int founders) {
         return new MoveScript(founders)

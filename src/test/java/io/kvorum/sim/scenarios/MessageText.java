@@ -1,5 +1,6 @@
 package io.kvorum.sim.scenarios;
 
+import io.kvorum.bus.StorageMessages.Wanted;
 import io.kvorum.cluster.ElectedLayout;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Readiness;
@@ -10,12 +11,17 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
 import io.kvorum.peer.Wire;
+import io.kvorum.protocol.FetchCodec;
 import io.kvorum.protocol.ForwardCodec;
+import io.kvorum.protocol.PeerCalls;
+import io.kvorum.protocol.PurgeCodec;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.protocol.VoteCodec;
 import io.kvorum.replication.paxos.voters.VoterCodec;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.purge.PurgeRequest.Tombstone;
+import io.kvorum.replication.quarantine.PurgeStatus;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
@@ -39,6 +45,9 @@ final class MessageText {
     private MessageText() {}
 
     static String ofCall(Wire.Call call) {
+        if (call.path().equals("/internal/horizon")) {
+            return "GetPurgeStatus";
+        }
         if (call.body() == null) {
             return call.method() + " " + call.path();
         }
@@ -52,6 +61,9 @@ final class MessageText {
                 case "/internal/voters" -> ofReport(VoterCodec.report(body));
                 case "/internal/elect" -> ofElection(VoterCodec.request(body));
                 case "/internal/transfer" -> "Transfer";
+                case "/internal/fetch" -> "Fetch(" + join(fetched(call), Wanted::key) + ")";
+                case "/internal/purgeable" -> "MayPurge(" + join(tombstones(call), Tombstone::key) + ")";
+                case "/internal/purge" -> "Purge(" + join(tombstones(call), Tombstone::key) + ")";
                 default -> call.method() + " " + call.path();
             };
         } catch (MalformedRecordException e) {
@@ -81,6 +93,14 @@ final class MessageText {
                 case "/internal/voters" -> ofReport(VoterCodec.report(body));
                 case "/internal/elect" -> VoterCodec.reply(body).granted() ? "Granted" : "Refused";
                 case "/internal/transfer" -> ofPage(TransferCodec.decodePage(body));
+                case "/internal/horizon" ->
+                    ofPurgeStatus(PeerCalls.PURGE_STATUS.answer().read(null, reply.body()));
+                case "/internal/fetch" -> join(reply.body().toString().lines().toList(), MessageText::ofFetched);
+                case "/internal/purgeable", "/internal/purge" ->
+                    join(
+                            PurgeCodec.decodeAnswer(
+                                    reply.body(), tombstones(call).size()),
+                            agrees -> agrees ? "Yes" : "No");
                 default -> "200";
             };
         } catch (MalformedRecordException e) {
@@ -88,7 +108,33 @@ final class MessageText {
         }
     }
 
+    private static List<Wanted> fetched(Wire.Call call) {
+        return FetchCodec.decodeRequest(call.body().getBytes(), Integer.MAX_VALUE, RULES);
+    }
+
+    private static String ofFetched(String line) {
+        if (line.startsWith("{\"ok\":false")) {
+            return "Refused";
+        }
+        return switch (line) {
+            case "null" -> "Nothing";
+            case "{\"same\":true}" -> "Same";
+            default -> "Record";
+        };
+    }
+
+    private static List<Tombstone> tombstones(Wire.Call call) {
+        return PurgeCodec.decodeRequest(call.body().getBytes(), false, RULES).tombstones();
+    }
+
+    private static String ofPurgeStatus(PurgeStatus status) {
+        return "PurgeStatus(" + status.state() + (status.horizon().tombstonesMillis() > 0 ? ", has purged)" : ")");
+    }
+
     static String ofWrite(WriteRequest write) {
+        if (!write.isAdd() && write.value() == null) {
+            return "DELETE " + write.key();
+        }
         RequestOptions options = write.options();
         return (write.isAdd()
                         ? "PATCH " + write.key() + " add=" + options.get(RequestFields.ADD)
@@ -147,7 +193,7 @@ final class MessageText {
         return name + "(" + ((Vote.Failed) vote).cause().code().code() + ")";
     }
 
-    private static String ofMembers(Topology topology) {
+    static String ofMembers(Topology topology) {
         List<String> joining = topology.joining().stream().map(Member::id).toList();
         return "MemberList(" + ofNodes(topology.memberIds())
                 + (joining.isEmpty() ? "" : ", joining " + ofNodes(joining))
@@ -182,7 +228,7 @@ final class MessageText {
         return "[" + String.join(" ", ids).replace("node", "") + "]";
     }
 
-    private static <T> String join(List<T> items, Function<T, String> text) {
+    static <T> String join(List<T> items, Function<T, String> text) {
         return items.stream().map(text).collect(Collectors.joining(", "));
     }
 }

@@ -14,7 +14,9 @@ import io.kvorum.version.WriteId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -23,14 +25,23 @@ import java.util.stream.IntStream;
  *
  * <pre>
  * cluster 3                 starts node1 to node3, and waits until they are idle
+ *   purging                   tombstones are purged after a minute
  * put KEY VALUE at NODE     writes, and waits for the response; "and" joins writes that overlap
  * add KEY AMOUNT at NODE    the same for an add. Both take these words at their end:
  *   if-absent                 If-None-Match: *
  *   id=CLIENT                 the client's write id, which is the same whenever it is named
  *   first                     this is the first attempt with that id
  *   lost                      the response does not reach the client
+ * delete KEY at NODE        deletes, and waits for the response
  * advance 200ms             lets time pass
- * start node4               starts a node that asks node1 to join, and delivers nothing yet
+ * start node4               starts a node, and delivers nothing yet. A new node asks node1 to join
+ * kill node2                cuts the node's power
+ * wipe node2                replaces the disk of a node that is down with an empty one
+ * copy node2                copies the node's files; "restore node2" puts them back while it is down
+ * follow node2 Fetch Purge  from now on shows only these calls of this node, and what happens inside it
+ * quietly COMMAND           runs the command without showing its output
+ * await removal of KEY      waits until no running node has a record of the key; "at NODE" waits for one node
+ * await cleanup             waits until all members know that none holds the keys of others
  * deliver until Elect       delivers calls, and stops before the first that begins with this text
  * settle 4                  waits until node1 to node4 are the members, and idle
  * replicas KEY              shows the key's replicas in preference order, and what each holds
@@ -42,6 +53,7 @@ final class ScenarioPlayer {
 
     private final Transcript transcript = new Transcript();
     private final Map<String, WriteId> ids = new HashMap<>();
+    private final Map<String, Map<String, byte[]>> copies = new HashMap<>();
     private MoveScript script;
     private SteppedNetwork network;
     private int openRequests;
@@ -65,10 +77,19 @@ final class ScenarioPlayer {
     private void run(String command) {
         List<String> words = List.of(command.split(" "));
         switch (words.get(0)) {
-            case "cluster" -> found(Integer.parseInt(words.get(1)));
-            case "put", "add" -> write(List.of(command.split(" and ")));
+            case "cluster" -> found(Integer.parseInt(words.get(1)), words.contains("purging"));
+            case "put", "add", "delete" -> write(List.of(command.split(" and ")));
             case "advance" -> advance(Long.parseLong(words.get(1).replace("ms", "")));
             case "start" -> script.launch(Integer.parseInt(words.get(1).replace("node", "")));
+            case "kill" -> node(words.get(1)).losePower();
+            case "wipe" -> node(words.get(1)).wipe();
+            case "copy" -> copy(node(words.get(1)));
+            case "restore" -> node(words.get(1)).restore(copies.get(words.get(1)), false);
+            case "follow" ->
+                network.follow(
+                        new FollowedNode(node(words.get(1)), Set.copyOf(words.subList(2, words.size())), transcript));
+            case "quietly" -> transcript.leaveOut(() -> run(command.substring("quietly ".length())));
+            case "await" -> network.drain(condition(words));
             case "deliver" -> network.deliverUntil(words.get(2));
             case "settle" -> settle(Integer.parseInt(words.get(1)));
             case "replicas" -> showReplicas(words.get(1));
@@ -76,8 +97,34 @@ final class ScenarioPlayer {
         }
     }
 
-    private void found(int nodes) {
-        script = MoveScript.of(nodes);
+    private SimNode node(String id) {
+        return script.cluster().node(id);
+    }
+
+    private void copy(SimNode node) {
+        copies.put(node.id(), node.backup());
+        transcript.output(node.id() + " is at incarnation "
+                + FollowedNode.ofIncarnation(node.process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .incarnations()
+                        .own()));
+    }
+
+    private BooleanSupplier condition(List<String> words) {
+        List<SimNode> nodes = words.contains("at")
+                ? List.of(node(words.get(5)))
+                : script.cluster().running();
+        return switch (words.get(1)) {
+            case "cleanup" -> script.cluster()::haveAllCleanedUp;
+            case "removal" -> () -> nodes.stream().allMatch(node -> node.held(words.get(3)) == null);
+            default -> throw new IllegalArgumentException("Unknown condition: " + words);
+        };
+    }
+
+    private void found(int nodes, boolean purges) {
+        script = purges ? MoveScript.purging(nodes) : MoveScript.of(nodes);
         network = new SteppedNetwork(script, transcript);
         transcript.leaveOut(() -> advance(INTRODUCED_MILLIS));
     }
@@ -100,16 +147,18 @@ final class ScenarioPlayer {
     }
 
     private void send(List<String> words) {
-        SimNode node = script.cluster().node(words.get(4));
+        int at = words.indexOf("at");
+        SimNode node = node(words.get(at + 1));
         RequestOptions options = RequestOptions.NONE;
-        for (String word : words.subList(5, words.size())) {
+        for (String word : words.subList(at + 2, words.size())) {
             options = withWord(options, word, node);
         }
         long deadline = nanosIn(SimSettings.TIMEOUT_MILLIS);
+        Value value = words.get(0).equals("put") ? Value.text(words.get(2)) : null;
         WriteRequest request = words.get(0).equals("add")
                 ? WriteRequest.ofPatch(
                         words.get(1), options.with(RequestFields.ADD, Long.valueOf(words.get(2))), deadline, false)
-                : new WriteRequest(words.get(1), Value.text(words.get(2)), options, deadline, false);
+                : new WriteRequest(words.get(1), value, options, deadline, false);
         transcript.message("client", node.id(), MessageText.ofWrite(request));
         openRequests++;
         node.receive(
@@ -148,7 +197,8 @@ final class ScenarioPlayer {
 
     private void showReplicas(String key) {
         for (SimNode node : script.cluster().replicas(script.node(1).process().topology(), key)) {
-            transcript.output(node.id() + " holds " + MessageText.ofState(node.state(key)));
+            transcript.output(
+                    node.id() + (node.isRunning() ? " holds " + MessageText.ofState(node.state(key)) : " is down"));
         }
     }
 }

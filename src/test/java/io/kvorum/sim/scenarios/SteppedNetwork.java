@@ -15,21 +15,24 @@ import java.util.function.BooleanSupplier;
 /**
  * Delivers the calls between nodes one at a time, so that random delays do not decide their order, and records them with
  * their responses. It leaves out {@link #BACKGROUND} calls, and each exchange of {@link #GOSSIP} in which both nodes only
- * repeat what they have said before.
+ * repeat what they have said before. While it follows one node, it records only the chosen calls of that node.
  */
 final class SteppedNetwork {
     /** Long enough for a call, an fsync and the response, and far shorter than any timeout. */
     static final long STEP_MILLIS = 5;
 
-    private static final int MAX_STEPS = 10_000;
+    private static final int MAX_STEPS = 40_000;
     private static final Set<String> BACKGROUND = Set.of("/internal/ping", "/internal/digests");
-    private static final Set<String> GOSSIP = Set.of("/internal/topology", "/internal/voters");
+    private static final Set<String> GOSSIP = Set.of("/internal/topology", "/internal/voters", "/internal/horizon");
 
     private final MoveScript script;
     private final Transcript transcript;
     private final List<Held> sentInThisStep = new ArrayList<>();
     private final Deque<Held> queue = new ArrayDeque<>();
     private final Set<String> said = new HashSet<>();
+
+    /** Null while the calls of all nodes are recorded. */
+    private FollowedNode followed;
 
     private record Held(String from, String to, Wire.Call call, Runnable send) {}
 
@@ -40,8 +43,21 @@ final class SteppedNetwork {
         script.cluster().onReply(this::replied);
     }
 
+    void follow(FollowedNode node) {
+        followed = node;
+        said.clear();
+        script.cluster().onBusMessage(node::asked);
+        script.cluster().time().afterEachEvent(node::observe);
+    }
+
+    private boolean shows(String caller, Wire.Call call) {
+        return followed == null ? !BACKGROUND.contains(call.path()) : followed.shows(caller, MessageText.ofCall(call));
+    }
+
+    /** Pings tell a followed node what the members remember, so their order then matters too. */
     private boolean holds(String from, Wire.Call call, Runnable send) {
-        return !BACKGROUND.contains(call.path()) && sentInThisStep.add(new Held(from, receiver(call), call, send));
+        return (followed != null || !BACKGROUND.contains(call.path()))
+                && sentInThisStep.add(new Held(from, receiver(call), call, send));
     }
 
     private String receiver(Wire.Call call) {
@@ -49,11 +65,14 @@ final class SteppedNetwork {
     }
 
     private void replied(Wire.Call call, Wire.Reply reply) {
-        if (BACKGROUND.contains(call.path())) {
-            return;
-        }
         String caller = call.headers().get(InternalHeaders.NODE);
         String receiver = receiver(call);
+        if (followed != null && reply.header(InternalHeaders.INCARNATION) != null) {
+            followed.heard(receiver, caller, reply.header(InternalHeaders.KNOWS));
+        }
+        if (!shows(caller, call)) {
+            return;
+        }
         String response = MessageText.ofReply(call, reply);
         if (GOSSIP.contains(call.path())) {
             String request = MessageText.ofCall(call);
@@ -78,6 +97,17 @@ final class SteppedNetwork {
                 !queue.isEmpty() && MessageText.ofCall(queue.peek().call()).startsWith(text));
     }
 
+    private void deliver(Held held) {
+        Wire.Call call = held.call();
+        if (followed != null && call.headers().get(InternalHeaders.INCARNATION) != null) {
+            followed.heard(held.from(), held.to(), call.headers().get(InternalHeaders.KNOWS));
+        }
+        if (!GOSSIP.contains(call.path()) && shows(held.from(), call)) {
+            transcript.message(held.from(), held.to(), MessageText.ofCall(call));
+        }
+        held.send().run();
+    }
+
     private void stepUntil(BooleanSupplier condition) {
         for (int steps = 0; steps < MAX_STEPS; steps++) {
             sentInThisStep.sort(Comparator.comparing(Held::from).thenComparing(Held::to));
@@ -88,10 +118,7 @@ final class SteppedNetwork {
             }
             Held next = queue.poll();
             if (next != null) {
-                if (!GOSSIP.contains(next.call().path())) {
-                    transcript.message(next.from(), next.to(), MessageText.ofCall(next.call()));
-                }
-                next.send().run();
+                deliver(next);
             }
             script.pass(STEP_MILLIS);
         }
