@@ -1,5 +1,5 @@
 import io.kvorum.port.Table;
-import io.kvorum.runtime.RocksTables;
+import io.kvorum.runtime.rocks.RocksTables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@
  *   <li>Request option: {@code request/RequestFields}, {@code client/protocol/KvRequest}.
  *   <li>Route or response: {@code http/ApiRouter}, {@code http/cluster/ClusterJson}, {@code request/AnswerJson}, and
  *       {@code openapi-template.json} for {@code http/OpenApi}.
- *   <li>Admission and batches: {@code gateway/Admission}, {@code gateway/Batch}, {@code http/batch/BatchAnswer}.
+ *   <li>Admission and batches: {@code gateway/Admission}, {@code gateway/BatchExecution}, {@code http/batch/BatchAnswer}.
  *   <li>Client retries, routing and batching: {@code client/transport/RetryingCall}, {@code client/failover/Endpoints},
  *       {@code client/failover/MemberDiscovery}, {@code client/transport/EndpointChoice},
  *       {@code client/transport/Outbox}; their comments explain the heuristics.
@@ -23,11 +23,11 @@
  *   <li>Console page: its resource folder and {@code main.js}; test with {@code .ci/console}.
  *   <li>Command: {@code cli/Main}.
  *   <li>Reusing and resuming backups: {@code cli/backup/ScheduledBackup}, {@code cli/backup/NamedBackup},
- *       {@code cli/transfer/BackupRun}, {@code request/KnownVersions}.
- *   <li>Import or backup format: {@code cli/transfer/Formats}, {@code cli/transfer/JsonHead},
- *       {@code cli/transfer/BackupForm}.
- *   <li>Resuming, routing and pacing of a restore: {@code cli/transfer/RestoreRun}, {@code cli/command/BatchSender},
- *       {@code cli/transfer/WriteWindow}, {@code gateway/CompactionWait}.
+ *       {@code cli/bulk/BackupRun}, {@code request/KnownVersions}.
+ *   <li>Import or backup format: {@code cli/format/Formats}, {@code cli/format/JsonHead},
+ *       {@code cli/backupfile/BackupForm}.
+ *   <li>Resuming, routing and pacing of a restore: {@code cli/bulk/RestoreRun}, {@code cli/command/BatchSender},
+ *       {@code cli/bulk/WriteWindow}, {@code gateway/CompactionWait}.
  *   <li>Error code: {@code failure/FailureCode}.
  *   <li>Metric: {@code node/meters/StorageMeters} and its neighbours, {@code http/PathMeters},
  *       {@code http/server/ServerLoad}.

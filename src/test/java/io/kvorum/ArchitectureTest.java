@@ -26,8 +26,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,6 +107,8 @@ class ArchitectureTest {
     private static final Pattern PACKAGE_LINE = Pattern.compile("^package ([\\w.]+);", Pattern.MULTILINE);
     private static final Pattern IMPORT_LINE =
             Pattern.compile("^import (?:static )?(io\\.kvorum[a-z0-9.]*)\\.[A-Z*]", Pattern.MULTILINE);
+
+    private static final Path PROJECT = Path.of(System.getProperty("basedir", "."));
 
     private static final int LONGEST_METHOD = 60;
 
@@ -184,12 +188,7 @@ class ArchitectureTest {
         Map<String, Map<String, String>> imports = new TreeMap<>();
         for (Path file : sources()) {
             String text = Files.readString(file);
-            String from = PACKAGE_LINE
-                    .matcher(text)
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group(1);
+            String from = packageOf(text);
             Map<String, String> imported = imports.computeIfAbsent(from, name -> new TreeMap<>());
             IMPORT_LINE
                     .matcher(text)
@@ -335,7 +334,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage("io.kvorum.http..", "io.kvorum.gateway..")
                 .and()
-                .haveNameNotMatching("io\\.kvorum\\.gateway\\.(Gateway|ListWalk|Watch)")
+                .haveNameNotMatching("io\\.kvorum\\.gateway\\.(Gateway|ListWalk|ServedWatch)")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(
@@ -373,7 +372,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .haveNameNotMatching(
-                        "io\\.kvorum\\.runtime\\.(Vertx(Consumers|Contexts|Deployments|Netty|Names)|FreshNames|WebRequests)")
+                        "io\\.kvorum\\.runtime\\.(Vertx(Consumers|Contexts|Deployments|Netty)|dns\\.(Vertx|Fresh)Names|WebRequests)")
                 .and()
                 .doNotHaveFullyQualifiedName("io.kvorum.tls.Pem")
                 .should()
@@ -502,8 +501,55 @@ class ArchitectureTest {
         }
     }
 
+    /** Covers the top-level classes of all modules. Released public classes cannot be renamed, so they do not count. */
+    @Test
+    void no_two_classes_share_a_name() throws IOException {
+        Set<String> released = releasedClasses();
+        Map<String, List<String>> packagesByName = new TreeMap<>();
+        for (Path file : sourcesOfAllModules()) {
+            String name = file.getFileName().toString().replace(".java", "");
+            String itsPackage = packageOf(Files.readString(file));
+            if (!name.equals("package-info") && !released.contains(itsPackage + "." + name)) {
+                packagesByName.computeIfAbsent(name, any -> new ArrayList<>()).add(itsPackage);
+            }
+        }
+        assertThat(packagesByName).as("classes looked at").containsKeys("Coordinator", "CallRunner");
+        packagesByName.values().removeIf(packages -> packages.size() == 1);
+        assertThat(packagesByName).as("class names in several packages").isEmpty();
+    }
+
+    private static Set<String> releasedClasses() throws IOException {
+        Set<String> names = new HashSet<>();
+        try (DirectoryStream<Path> lists =
+                Files.newDirectoryStream(PROJECT.resolve("src/test/resources/public"), "classes*.txt")) {
+            for (Path list : lists) {
+                Files.readAllLines(list).forEach(line -> names.add(line.split(" ", 2)[0]));
+            }
+        }
+        return names;
+    }
+
+    private static String packageOf(String source) {
+        return PACKAGE_LINE.matcher(source).results().findFirst().orElseThrow().group(1);
+    }
+
+    private static List<Path> sourcesOfAllModules() throws IOException {
+        List<Path> all = new ArrayList<>(sources());
+        try (DirectoryStream<Path> modules = Files.newDirectoryStream(
+                PROJECT.resolve("src/modules"), module -> Files.isDirectory(module.resolve("src/main/java")))) {
+            for (Path module : modules) {
+                all.addAll(sources(module));
+            }
+        }
+        return all;
+    }
+
     private static List<Path> sources() throws IOException {
-        Path root = Path.of(System.getProperty("basedir", "."), "src", "main", "java");
+        return sources(PROJECT);
+    }
+
+    private static List<Path> sources(Path module) throws IOException {
+        Path root = module.resolve("src/main/java");
         try (Stream<Path> files = Files.walk(root)) {
             return files.filter(file -> file.toString().endsWith(".java")).toList();
         }

@@ -9,9 +9,10 @@ import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.Topology;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.explain.Explanation;
 import io.kvorum.replication.moves.LayoutRequest;
 import io.kvorum.replication.moves.MovePlan;
@@ -24,7 +25,6 @@ import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.quarantine.PurgeStatus;
-import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.ListAnswer;
@@ -102,7 +102,7 @@ public final class CoordinatorMessages {
      *
      * @param deadlineNanos on this node's monotonic clock
      */
-    public record ListHeld(KeysRequest request, long deadlineNanos) implements AboutKeys<HeldKeys> {}
+    public record ListHeld(KeysRequest request, long deadlineNanos) implements AboutKeys<KeysResponse> {}
 
     /**
      * Another node's request for {@link StorageMessages.ScanBuckets}, which is passed on unless this node is still

@@ -7,10 +7,10 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
-import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.Abandonment;
 import io.kvorum.ring.Buckets;
@@ -18,7 +18,7 @@ import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Expired;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Attributes;
 import io.kvorum.version.ContextToken;
 import io.kvorum.version.Dot;
@@ -238,7 +238,7 @@ public sealed interface StorageMessages {
     public record Slice(List<byte[]> lines, List<RecordDigest> digests, String cursor, long total) {}
 
     /** Lists this node's keys that hold a value. */
-    public record ListKeys(KeysRequest request) implements StorageMessages, AboutNode<KeyPage> {}
+    public record ListKeys(KeysRequest request) implements StorageMessages, AboutNode<ListedPage> {}
 
     /**
      * Reads the records of keys that have few others between them, which a disk store does in one scan. The response omits the keys

@@ -1,6 +1,6 @@
 package io.kvorum.cli;
 
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.config.ConfigLoader;
 import io.kvorum.config.KvorumConfig;
@@ -49,7 +49,7 @@ public final class TrainingRun {
         Main.startLightly();
         KvorumConfig config = ConfigLoader.load(
                 Optional.empty(), Map.of(), Map.of("http.port", "0", "node.dataDir", args[0], "wal.fsync", "never"));
-        try (Session session = new Session()) {
+        try (CommandSession session = new CommandSession()) {
             String address = "127.0.0.1:"
                     + session.await(Node.start(session.vertx(), config, false)).port();
             COMMANDS.forEach(command -> run(command, address));

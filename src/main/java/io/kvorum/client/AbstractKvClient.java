@@ -6,8 +6,8 @@ import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.update.Update;
 import io.kvorum.client.update.UpdateQueues;
+import io.kvorum.client.watch.OpenWatches;
 import io.kvorum.client.watch.WatchTransport;
-import io.kvorum.client.watch.Watches;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -24,7 +24,7 @@ import java.util.function.Function;
 abstract class AbstractKvClient implements KvClient, Batches.Transport {
     final Vertx vertx;
     final Duration defaultTimeout;
-    final Watches watches = new Watches();
+    final OpenWatches watches = new OpenWatches();
     private final UpdateQueues updates;
 
     AbstractKvClient(Vertx vertx, Duration defaultTimeout) {
@@ -59,7 +59,7 @@ abstract class AbstractKvClient implements KvClient, Batches.Transport {
     public Future<GetResult> get(String key, GetOptions options) {
         return options.maxWait() == null
                 ? Requests.guarded(() -> read(KvRequest.get(key, options)))
-                : new WaitingRead(this, key, options).run();
+                : new LongPolls(this, key, options).run();
     }
 
     @Override

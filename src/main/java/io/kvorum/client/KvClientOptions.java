@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.connection.BearerToken;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Token;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -398,7 +398,7 @@ public record KvClientOptions(
      * @throws IllegalArgumentException if the token is empty or not valid in a header
      */
     public KvClientOptions token(String secret) {
-        return tokenSupplier(new Token(secret));
+        return tokenSupplier(new BearerToken(secret));
     }
 
     /**

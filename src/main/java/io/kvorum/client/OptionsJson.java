@@ -1,7 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.client.connection.BearerToken;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Token;
 import io.kvorum.config.Unit;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
@@ -123,7 +123,7 @@ final class OptionsJson {
                         file(said, CERTIFICATE),
                         file(said, KEY),
                         file(said, TOKEN_FILE),
-                        said.has(TOKEN) ? new Token(said.text(TOKEN)) : null),
+                        said.has(TOKEN) ? new BearerToken(said.text(TOKEN)) : null),
                 said.flag(BATCHING),
                 said.flag(ROUTE_BY_KEY),
                 !said.has(RETRY_WRITES) || said.flag(RETRY_WRITES),

@@ -19,7 +19,7 @@ final class ConfigWarnings {
         timeouts(config.quorum(), warnings);
         durability(config.wal(), warnings);
         warnings.addAll(LikelyTypos.of(config));
-        warnings.addAll(IgnoredSettings.of(config));
+        warnings.addAll(IneffectiveSettings.of(config));
         return List.copyOf(warnings);
     }
 

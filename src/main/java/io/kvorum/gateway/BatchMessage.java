@@ -10,11 +10,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
 /** A batch on the event bus: {@code {"items":[…]}}, answered by {@code {"answers":[…]}}. Used on one context. */
-final class BatchMessage implements Batch.Transport {
+final class BatchMessage implements BatchExecution.Transport {
     private static final String ITEMS = "items";
 
     private final JsonArray items;
-    private final Batch batch;
+    private final BatchExecution batch;
     private final JsonArray answers = new JsonArray();
     private final Promise<JsonObject> complete = Promise.promise();
     private int taken;

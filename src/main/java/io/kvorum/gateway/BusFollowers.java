@@ -42,7 +42,7 @@ final class BusFollowers {
 
     /** Opens a watch like {@link WatchGateway#open}, and replies with the name of its follower. */
     Future<JsonObject> open(String key, RequestOptions options) {
-        Watch watch = watches.open(Sender.TRUSTED, key, options);
+        ServedWatch watch = watches.open(Sender.TRUSTED, key, options);
         return watch.started().map(started -> {
             Follower follower = new Follower(watch);
             followers.put(follower.name, follower);
@@ -99,10 +99,10 @@ final class BusFollowers {
         /** Random, so that a name from before a restart never refers to another client's watch. */
         private final String name = UUID.randomUUID().toString();
 
-        private final Watch watch;
+        private final ServedWatch watch;
         private Scheduler.Cancellable abandoned;
 
-        Follower(Watch watch) {
+        Follower(ServedWatch watch) {
             this.watch = watch;
         }
 

@@ -151,9 +151,12 @@ public final class Gateway {
      * @param others the defaults for options that an item does not set
      * @param requestId the id to include in problem documents; null if there is none
      */
-    public Batch batch(
-            Sender sender, Function<Operation, RequestOptions> others, String requestId, Batch.Transport transport) {
-        return new Batch(
+    public BatchExecution batch(
+            Sender sender,
+            Function<Operation, RequestOptions> others,
+            String requestId,
+            BatchExecution.Transport transport) {
+        return new BatchExecution(
                 new KeyRequests(this, rules, clock), admission, clock, scheduler, sender, others, requestId, transport);
     }
 }

@@ -35,11 +35,11 @@ public final class WaitingRead {
     private final long waitMillis;
     private final Scheduler scheduler;
     private final Supplier<Future<ReadAnswer>> reader;
-    private final Supplier<Watch> follower;
+    private final Supplier<ServedWatch> follower;
     private final Promise<ReadAnswer> answer = Promise.promise();
 
     /** The watch on the key; null until the first read has completed. */
-    private Watch watch;
+    private ServedWatch watch;
 
     private Scheduler.Cancellable deadline = () -> {};
     private Scheduler.Cancellable retry = () -> {};
@@ -55,7 +55,7 @@ public final class WaitingRead {
             RequestOptions options,
             Scheduler scheduler,
             Supplier<Future<ReadAnswer>> reader,
-            Supplier<Watch> follower) {
+            Supplier<ServedWatch> follower) {
         this.known = options.get(RequestFields.IF_NONE_MATCH);
         this.waitMillis = options.get(RequestFields.WAIT);
         this.scheduler = scheduler;
@@ -137,7 +137,7 @@ public final class WaitingRead {
     }
 
     private void hear(WatchEvents events) {
-        KvorumException failure = Watch.failureOrNull(events);
+        KvorumException failure = ServedWatch.failureOrNull(events);
         if (events.last()) {
             answer.tryFail(
                     failure != null

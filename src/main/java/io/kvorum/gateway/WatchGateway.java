@@ -39,7 +39,7 @@ public final class WatchGateway {
     private final Clock clock;
     private final Scheduler scheduler;
     private final FollowerLimit limit;
-    private final Set<Watch> open = new HashSet<>();
+    private final Set<ServedWatch> open = new HashSet<>();
     private final Map<SharedRead, Promise<ReadAnswer>> plannedReads = new HashMap<>();
     private boolean stopped;
 
@@ -61,7 +61,7 @@ public final class WatchGateway {
      * @param options the options of {@link Operation#WATCH}
      * @throws KvorumException if the caller lacks the right, or the node accepts no more followers
      */
-    public Watch open(Sender sender, String key, RequestOptions options) {
+    public ServedWatch open(Sender sender, String key, RequestOptions options) {
         if (key != null && options.get(RequestFields.PREFIX) != null) {
             throw new KvorumException(FailureCode.INVALID_REQUEST, "Specify either a key or a prefix, not both");
         }
@@ -76,7 +76,7 @@ public final class WatchGateway {
             throw stopping();
         }
         limit.admit();
-        Watch watch = new Watch(bus, sender, request);
+        ServedWatch watch = new ServedWatch(bus, sender, request);
         open.add(watch);
         watch.ended().onComplete(ended -> {
             open.remove(watch);
@@ -114,7 +114,7 @@ public final class WatchGateway {
         RequestOptions ofWatch = RequestOptions.NONE.with(RequestFields.STATE, true);
         WaitingRead read =
                 new WaitingRead(options, scheduler, () -> sender.asCaller(caller -> readSoon(caller, shared)), () -> {
-                    Watch watch = open(sender, key, ofWatch);
+                    ServedWatch watch = open(sender, key, ofWatch);
                     waits.run();
                     return watch;
                 });

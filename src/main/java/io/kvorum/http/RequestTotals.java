@@ -1,8 +1,8 @@
 package io.kvorum.http;
 
-import io.kvorum.cluster.ServedRequests;
-import io.kvorum.cluster.ServedRequests.Bucket;
-import io.kvorum.cluster.ServedRequests.Counts;
+import io.kvorum.cluster.status.ServedRequests;
+import io.kvorum.cluster.status.ServedRequests.Bucket;
+import io.kvorum.cluster.status.ServedRequests.Counts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.CountAtBucket;

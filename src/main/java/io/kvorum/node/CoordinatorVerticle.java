@@ -5,7 +5,7 @@ import io.kvorum.bus.Bus;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.cluster.StartingState;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.FollowerLimit;
 import io.kvorum.gateway.KvBusRoutes;

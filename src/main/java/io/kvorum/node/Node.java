@@ -1,7 +1,7 @@
 package io.kvorum.node;
 
 import io.kvorum.cluster.Topology;
-import io.kvorum.config.IgnoredSettings;
+import io.kvorum.config.IneffectiveSettings;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -73,7 +73,7 @@ public final class Node {
 
     /** Starts an embedded node whose meters also appear in the application's registry. */
     public static Future<Node> start(Vertx vertx, KvorumConfig config, boolean salvage, MeterRegistry metersOrNull) {
-        IgnoredSettings.whenEmbedded(config).forEach(LOG::warn);
+        IneffectiveSettings.whenEmbedded(config).forEach(LOG::warn);
         int eventLoops = Objects.requireNonNullElse(config.node().eventLoops(), 1);
         return start(
                 vertx,

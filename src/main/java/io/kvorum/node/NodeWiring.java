@@ -35,14 +35,14 @@ import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.MemoryTrimmer;
 import io.kvorum.runtime.NodeDirectory;
-import io.kvorum.runtime.RocksTables;
 import io.kvorum.runtime.SecureEntropy;
 import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.rocks.RocksTables;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.quota.Quotas;
-import io.kvorum.tls.Credentials;
 import io.kvorum.tls.NodeCertificates;
+import io.kvorum.tls.NodeCredentials;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Level;
 import io.micrometer.core.instrument.Gauge;
@@ -275,7 +275,7 @@ final class NodeWiring {
         if (certificates == null) {
             NodeCertificates.showNone(registry);
         } else {
-            certificates.watch(files, Credentials.bestEngine(), registry);
+            certificates.watch(files, NodeCredentials.bestEngine(), registry);
         }
         access.watch(files, vertx);
         if (configFile != null) {

@@ -9,8 +9,8 @@ import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCall;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.WatchCalls;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.watch.JournalMessages;
 import io.kvorum.request.ReadAnswer;
@@ -68,9 +68,9 @@ public final class PeerReplicas {
         return via(node, link -> link.ask(PeerCalls.SHARED_DIGESTS, buckets, timeoutMillis));
     }
 
-    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+    public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         // Only a backup's list is certain to run at level 7.
-        PeerCall<KeysRequest, HeldKeys> call = request.known() == null ? PeerCalls.KEYS : PeerCalls.PACKED_KEYS;
+        PeerCall<KeysRequest, KeysResponse> call = request.known() == null ? PeerCalls.KEYS : PeerCalls.PACKED_KEYS;
         return via(node, link -> link.ask(call, request, remaining(deadlineNanos)));
     }
 

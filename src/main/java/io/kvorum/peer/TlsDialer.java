@@ -3,7 +3,7 @@ package io.kvorum.peer;
 import io.kvorum.access.Certified;
 import io.kvorum.port.Clock;
 import io.kvorum.tls.Certificates;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -35,14 +35,14 @@ public final class TlsDialer implements Dialer {
      */
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Supplier<Credentials> credentials;
+    private final Supplier<NodeCredentials> credentials;
     private final boolean isOptional;
     private final boolean hasSecret;
     private final String sharedName;
     private final Clock clock;
     private final Map<String, Long> plainSince = new HashMap<>();
     private final Map<HttpConnection, Known> connections = new HashMap<>();
-    private Credentials inForce;
+    private NodeCredentials inForce;
 
     /**
      * @param isOptional whether peers without TLS are called too
@@ -51,7 +51,11 @@ public final class TlsDialer implements Dialer {
      * @param sharedName the common name of a certificate that is valid for any node; null for none
      */
     public TlsDialer(
-            Supplier<Credentials> credentials, boolean isOptional, boolean hasSecret, String sharedName, Clock clock) {
+            Supplier<NodeCredentials> credentials,
+            boolean isOptional,
+            boolean hasSecret,
+            String sharedName,
+            Clock clock) {
         this.sharedName = sharedName;
         this.hasSecret = hasSecret;
         this.credentials = credentials;
@@ -151,7 +155,7 @@ public final class TlsDialer implements Dialer {
      * forever, even after its certificate has expired or its CA has been removed.
      */
     private void noticeRenewal() {
-        Credentials latest = credentials.get();
+        NodeCredentials latest = credentials.get();
         if (latest == inForce) {
             return;
         }

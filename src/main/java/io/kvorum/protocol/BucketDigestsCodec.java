@@ -5,7 +5,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
-import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.runtime.PlainJson;

@@ -9,14 +9,14 @@ import io.kvorum.json.JsonBytes;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.json.JsonShape.Kind;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.request.Directory;
 import io.kvorum.request.ListedValue;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -36,7 +36,7 @@ import java.util.Map;
  * <pre>{"upTo":"user:99","among":["node1","node2"],"keys":[{"key":"user:43","dots":-12345,"values":[{"timestamp":123,"bytes":5}]}]}</pre>
  *
  * <p>{@code upTo} is absent if there are no more keys. {@code among} and {@code ranges} are absent if the node holds
- * all its key ranges (see {@link HeldKeys}). Other versions may add fields to the response, so the decoder ignores
+ * all its key ranges (see {@link KeysResponse}). Other versions may add fields to the response, so the decoder ignores
  * unknown ones.
  */
 public final class KeysCodec {
@@ -101,7 +101,7 @@ public final class KeysCodec {
                 fields.has("delimiter") ? new Directory(fields.text("directory"), fields.text("delimiter")) : null);
     }
 
-    public static byte[] encodeAnswer(HeldKeys held) {
+    public static byte[] encodeAnswer(KeysResponse held) {
         return JsonBytes.object(json -> {
             if (held.page().upTo() != null) {
                 json.writeStringField("upTo", held.page().upTo());
@@ -150,7 +150,7 @@ public final class KeysCodec {
      *
      * @throws MalformedRecordException if the body is malformed
      */
-    public static HeldKeys decodeAnswer(byte[] body) throws MalformedRecordException {
+    public static KeysResponse decodeAnswer(byte[] body) throws MalformedRecordException {
         try (JsonParser json = JsonShape.parser("The response", body)) {
             require(json.nextToken() == JsonToken.START_OBJECT);
             String upTo = null;
@@ -169,7 +169,7 @@ public final class KeysCodec {
                 }
             }
             require(keys != null);
-            return new HeldKeys(new KeyPage(keys, upTo), among, ranges);
+            return new KeysResponse(new ListedPage(keys, upTo), among, ranges);
         } catch (IOException | KvorumException | IllegalArgumentException e) {
             throw MalformedRecordException.content(e.getMessage());
         }

@@ -1,9 +1,9 @@
 package io.kvorum.protocol;
 
-import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.request.ListedValue;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
 import java.nio.BufferUnderflowException;
@@ -30,10 +30,10 @@ final class PackedKeysCodec {
 
     private PackedKeysCodec() {}
 
-    static byte[] encode(HeldKeys held) {
+    static byte[] encode(KeysResponse held) {
         List<ListedKey> keys = held.page().keys();
         byte[] head = KeysCodec.encodeAnswer(
-                new HeldKeys(new KeyPage(List.of(), held.page().upTo()), held.among(), held.ranges()));
+                new KeysResponse(new ListedPage(List.of(), held.page().upTo()), held.among(), held.ranges()));
         ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES + head.length + room(keys));
         out.putInt(head.length).put(head).putInt(keys.size());
         for (ListedKey key : keys) {
@@ -71,10 +71,10 @@ final class PackedKeysCodec {
     }
 
     /** @throws MalformedRecordException if the body is malformed or truncated */
-    static HeldKeys decode(byte[] body) throws MalformedRecordException {
+    static KeysResponse decode(byte[] body) throws MalformedRecordException {
         try {
             ByteBuffer in = ByteBuffer.wrap(body);
-            HeldKeys head = KeysCodec.decodeAnswer(text(in, in.getInt()).getBytes(StandardCharsets.UTF_8));
+            KeysResponse head = KeysCodec.decodeAnswer(text(in, in.getInt()).getBytes(StandardCharsets.UTF_8));
             List<ListedKey> keys = new ArrayList<>();
             for (int count = in.getInt(); count > 0; count--) {
                 keys.add(new ListedKey(text(in, in.getInt()), in.getLong(), values(in)));
@@ -82,7 +82,7 @@ final class PackedKeysCodec {
             if (in.hasRemaining()) {
                 throw MalformedRecordException.content("expected the end of a list of keys");
             }
-            return new HeldKeys(new KeyPage(keys, head.page().upTo()), head.among(), head.ranges());
+            return new KeysResponse(new ListedPage(keys, head.page().upTo()), head.among(), head.ranges());
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
             throw MalformedRecordException.content("expected a list of keys");
         }

@@ -21,8 +21,8 @@ import io.kvorum.bus.StorageMessages.GetDigests;
 import io.kvorum.bus.StorageMessages.Merge;
 import io.kvorum.bus.StorageMessages.NextSlice;
 import io.kvorum.bus.StorageMessages.ScanBuckets;
-import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LimitsConfig;
 import io.kvorum.failure.FailureCode;
@@ -32,12 +32,12 @@ import io.kvorum.paxos.Vote;
 import io.kvorum.protocol.Answerer.ByHand;
 import io.kvorum.protocol.Answerer.ByPart;
 import io.kvorum.protocol.PeerCall.Route;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.quarantine.PurgeStatus;
-import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.request.ReadAnswer;
@@ -176,7 +176,7 @@ public final class PeerCalls {
                     Record::line));
 
     /** Lists the peer's keys that hold a value, in order. */
-    public static final PeerCall<KeysRequest, HeldKeys> KEYS = new PeerCall<>(
+    public static final PeerCall<KeysRequest, KeysResponse> KEYS = new PeerCall<>(
             Route.post("/internal/keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
                     .forLooks(),
             request -> Buffer.buffer(KeysCodec.encodeRequest(request)),
@@ -188,7 +188,7 @@ public final class PeerCalls {
                     KeysCodec::encodeAnswer));
 
     /** Like {@link #KEYS}, with a response that is cheaper to write and read. Needs level 7. */
-    public static final PeerCall<KeysRequest, HeldKeys> PACKED_KEYS = new PeerCall<>(
+    public static final PeerCall<KeysRequest, KeysResponse> PACKED_KEYS = new PeerCall<>(
             Route.post("/internal/packed-keys", Route.JSON, config -> KeysCodec.MAX_BYTES)
                     .forLooks(),
             request -> Buffer.buffer(KeysCodec.encodeRequest(request)),

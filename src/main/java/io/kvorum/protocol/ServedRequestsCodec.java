@@ -1,9 +1,9 @@
 package io.kvorum.protocol;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvorum.cluster.ServedRequests;
-import io.kvorum.cluster.ServedRequests.Bucket;
-import io.kvorum.cluster.ServedRequests.Counts;
+import io.kvorum.cluster.status.ServedRequests;
+import io.kvorum.cluster.status.ServedRequests.Bucket;
+import io.kvorum.cluster.status.ServedRequests.Counts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.kvorum.protocol;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.kvorum.request.KnownVersions;
  * @param maxBytes the maximum total size of the keys. The first key is returned regardless
  * @param directory if not null, only the first key of each subdirectory is returned, and no key of the subdirectory
  *     that contains {@code after}
- * @param withRecords whether the local storage should add {@link HeldKeys#records}; not sent to peers
+ * @param withRecords whether the local storage should add {@link KeysResponse#records}; not sent to peers
  * @param known the versions whose records are not wanted, or null; not sent to peers
  */
 public record KeysRequest(

@@ -3,8 +3,8 @@ package io.kvorum.replication;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.replication.ListTally.Merged;
 import io.kvorum.request.Directory;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ sealed interface ListCandidate {
         if (unfinished != null) {
             firstKeys.put(unfinished, new TreeSet<>());
         }
-        for (KeyPage page : part.pages()) {
+        for (ListedPage page : part.pages()) {
             for (ListedKey key : page.keys()) {
                 String subdirectory = directory.subdirectoryOf(key.key());
                 if (subdirectory != null && (upTo == null || Utf8.compare(subdirectory, upTo) <= 0)) {

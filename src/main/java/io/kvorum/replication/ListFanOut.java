@@ -119,7 +119,7 @@ final class ListFanOut {
         });
     }
 
-    private void answered(String node, HeldKeys said) {
+    private void answered(String node, KeysResponse said) {
         if (answer.future().isComplete()) {
             return;
         }

@@ -4,8 +4,8 @@ import io.kvorum.json.fast.Utf8;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.ring.Coverage;
 import io.kvorum.ring.KeyRanges;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,10 +43,10 @@ final class ListTally {
 
     /** One node's response, and the merge's position in it. */
     private static final class Source {
-        private final HeldKeys said;
+        private final KeysResponse said;
         private int at;
 
-        Source(HeldKeys said) {
+        Source(KeysResponse said) {
             this.said = said;
         }
 
@@ -76,10 +76,10 @@ final class ListTally {
      * @param pages each node's unfiltered page, including keys beyond {@code upTo} and keys that the node does not
      *     replicate
      */
-    record Part(List<Merged> keys, String upTo, List<KeyPage> pages) {}
+    record Part(List<Merged> keys, String upTo, List<ListedPage> pages) {}
 
     /** Adds a node's response. Only the first response of each node counts. */
-    void answered(String node, HeldKeys said) {
+    void answered(String node, KeysResponse said) {
         if (sources.putIfAbsent(node, new Source(said)) == null) {
             holding.put(node, said.counted(node, layout.ring().placement()));
         }

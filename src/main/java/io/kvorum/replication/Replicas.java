@@ -73,7 +73,7 @@ public interface Replicas {
     }
 
     /** Lists the node's keys that hold a value, including keys that it no longer replicates. */
-    Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos);
+    Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos);
 
     /** This node's quotas. */
     default Quotas quotas() {

@@ -9,7 +9,7 @@ import java.util.List;
  * Classifies disk errors by their message, because the JDK provides only the system's localized text. Create this in advance: the messages
  * cannot be looked up once the process is out of descriptors.
  */
-final class DiskErrors {
+public final class DiskErrors {
     // errno(3) of Linux.
     private static final int EINVAL = 22;
     private static final int ENFILE = 23;
@@ -30,12 +30,12 @@ final class DiskErrors {
             sentence(ENOTSUP, "Operation not supported"));
 
     /** Whether the disk is full or the user's disk quota is exceeded. */
-    boolean isFull(IOException e) {
+    public boolean isFull(IOException e) {
         return speaksOf(full, e);
     }
 
     /** Whether a file could not be opened because too many are open. */
-    boolean isNoDescriptor(IOException e) {
+    public boolean isNoDescriptor(IOException e) {
         return speaksOf(noDescriptor, e);
     }
 

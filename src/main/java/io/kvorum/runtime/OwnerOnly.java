@@ -21,7 +21,7 @@ public final class OwnerOnly {
     }
 
     /** The attributes of a new directory: mode 700. */
-    static FileAttribute<?>[] directory(Path directory) {
+    public static FileAttribute<?>[] directory(Path directory) {
         return mode(directory, "rwx------");
     }
 

@@ -16,7 +16,7 @@ final class CertificateFaults {
     /** The faults that do not matter when the nodes share a secret. */
     private final List<String> avoidable = new ArrayList<>();
 
-    CertificateFaults(KvorumConfig config, Identity identity, Authorities authorities) {
+    CertificateFaults(KvorumConfig config, CertifiedKey identity, Authorities authorities) {
         X509Certificate own = identity.certificate();
         hosts(config).forEach((host, setting) -> {
             if (!Certificates.names(own, host)) {
@@ -54,7 +54,7 @@ final class CertificateFaults {
         return hosts;
     }
 
-    private void findFaultsOfMember(KvorumConfig config, Identity identity, Authorities authorities) {
+    private void findFaultsOfMember(KvorumConfig config, CertifiedKey identity, Authorities authorities) {
         String node = config.node().id();
         String shared = config.tls().nodeCommonName();
         String name = Certificates.commonName(identity.certificate());

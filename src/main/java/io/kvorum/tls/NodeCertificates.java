@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The node's current TLS credentials, reloaded when the files in the {@code tls} section change. Callable from any thread. */
-public final class NodeCertificates implements Supplier<Credentials> {
+public final class NodeCertificates implements Supplier<NodeCredentials> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
     private static final Duration REMINDER = Duration.ofDays(1);
 
@@ -38,7 +38,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     private final NamedFile clusterFile;
     private final NamedFile clientsFile;
     private final List<NamedFile> files;
-    private volatile Credentials inForce;
+    private volatile NodeCredentials inForce;
     private Instant warnedAt = Instant.MIN;
     private List<String> warned = List.of();
 
@@ -92,20 +92,20 @@ public final class NodeCertificates implements Supplier<Credentials> {
     }
 
     @Override
-    public Credentials get() {
+    public NodeCredentials get() {
         return inForce;
     }
 
     private synchronized void take(List<String> texts, SslProvider engine) {
-        Identity identity = Identity.read(certificateFile, texts.get(0), keyFile, texts.get(1));
+        CertifiedKey identity = CertifiedKey.read(certificateFile, texts.get(0), keyFile, texts.get(1));
         Authorities authorities =
                 new Authorities(authorities(clusterFile, texts), authorities(clientsFile, texts), now());
         CertificateFaults faults = new CertificateFaults(config, identity, authorities);
-        Credentials before = inForce;
+        NodeCredentials before = inForce;
         if (before != null) {
             requireNoWorse(identity, faults, before);
         }
-        inForce = new Credentials(identity, authorities, engine);
+        inForce = new NodeCredentials(identity, authorities, engine);
         if (before == null) {
             LOG.info(
                     "TLS is enabled (tls.mode={}, provided by {}): {}",
@@ -128,7 +128,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
      * Rejects new files that are worse than the current ones. Each poll checks them again, because the new certificate may become valid or
      * the current one may expire.
      */
-    private void requireNoWorse(Identity next, CertificateFaults faults, Credentials before) {
+    private void requireNoWorse(CertifiedKey next, CertificateFaults faults, NodeCredentials before) {
         X509Certificate old = before.identity().certificate();
         boolean isRenewal = !next.certificate().equals(old);
         if (isRenewal) {
@@ -192,7 +192,7 @@ public final class NodeCertificates implements Supplier<Credentials> {
     }
 
     private Map<NamedFile, List<X509Certificate>> held() {
-        Credentials credentials = inForce;
+        NodeCredentials credentials = inForce;
         Map<NamedFile, List<X509Certificate>> held = new LinkedHashMap<>();
         held.put(certificateFile, credentials.identity().chain());
         held.put(clusterFile, credentials.authorities().ofCluster());

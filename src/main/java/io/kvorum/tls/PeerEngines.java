@@ -11,9 +11,9 @@ import javax.net.ssl.SSLSessionContext;
 
 /** Makes a Vert.x HTTP client open each connection with the current credentials. Vert.x itself requests an SSL context only once. */
 public final class PeerEngines extends SSLEngineOptions {
-    private final Supplier<Credentials> credentials;
+    private final Supplier<NodeCredentials> credentials;
 
-    public PeerEngines(Supplier<Credentials> credentials) {
+    public PeerEngines(Supplier<NodeCredentials> credentials) {
         this.credentials = credentials;
         setUseWorkerThread(true);
     }

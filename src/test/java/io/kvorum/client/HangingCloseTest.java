@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.runtime.VertxContexts;
 import io.kvorum.testing.FreePorts;
 import io.vertx.core.Promise;
@@ -27,7 +27,7 @@ class HangingCloseTest {
 
     @Test
     void a_command_ends() {
-        Session session = new Session();
+        CommandSession session = new CommandSession();
         assertReturns(session.vertx(), session::close);
     }
 

@@ -6,7 +6,7 @@ import io.kvorum.protocol.KeysCodec;
 import io.kvorum.replication.KeysRequest;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.StorageRig;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.testing.SlowDirectory;
 import io.kvorum.testing.Versions;
@@ -48,8 +48,8 @@ class DirectoryFuzzTest {
             }
         }
 
-        private static KeyPage finish(Supplier<KeyPage> list) {
-            KeyPage page = list.get();
+        private static ListedPage finish(Supplier<ListedPage> list) {
+            ListedPage page = list.get();
             while (page == null) {
                 page = list.get();
             }
@@ -74,7 +74,7 @@ class DirectoryFuzzTest {
             List<String> listed = new ArrayList<>();
             String after = asked.after();
             do {
-                KeyPage page = finish(
+                ListedPage page = finish(
                         store.list(asked.prefix(), asked.directory(), after, asked.maxKeys(), asked.maxBytes(), 0));
                 page.keys().forEach(key -> listed.add(key.key()));
                 after = page.upTo();

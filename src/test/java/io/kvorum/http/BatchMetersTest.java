@@ -3,7 +3,7 @@ package io.kvorum.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvorum.cluster.ServedRequests;
+import io.kvorum.cluster.status.ServedRequests;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.request.ReadRequest;

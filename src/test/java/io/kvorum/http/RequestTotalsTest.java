@@ -2,8 +2,8 @@ package io.kvorum.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.ServedRequests;
-import io.kvorum.cluster.ServedRequests.Bucket;
+import io.kvorum.cluster.status.ServedRequests;
+import io.kvorum.cluster.status.ServedRequests.Bucket;
 import io.micrometer.core.instrument.MockClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

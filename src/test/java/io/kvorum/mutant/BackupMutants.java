@@ -5,7 +5,7 @@ import java.util.List;
 /** What a backup takes from earlier files. */
 final class BackupMutants {
     private static final String VERSIONS = "request/KnownVersions.java";
-    private static final String HEADER = "cli/transfer/BackupHeader.java";
+    private static final String HEADER = "cli/backupfile/BackupHeader.java";
     private static final String SCHEDULED = "cli/backup/ScheduledBackup.java";
     private static final String PREDECESSOR = "cli.backup.PredecessorTest";
     private static final String INTERRUPTED = "cli.backup.InterruptedBackupTest";
@@ -27,12 +27,12 @@ final class BackupMutants {
             Mutant.of(
                             "backup-reads-past-its-window",
                             "A page goes on behind the keys whose versions the backup has sent.")
-                    .in("cli/transfer/BackupRun.java", "window.versions(), window.upTo()", "window.versions(), null")
+                    .in("cli/bulk/BackupRun.java", "window.versions(), window.upTo()", "window.versions(), null")
                     .caughtByTest(PREDECESSOR, FILES),
             Mutant.of(
                             "backup-trusts-damaged-predecessor",
                             "Lines of a predecessor stay although its digest does not match.")
-                    .in("cli/transfer/Predecessor.java", "if (files.element().equals(complete)) {", "if (false) {")
+                    .in("cli/backupfile/Predecessor.java", "if (files.element().equals(complete)) {", "if (false) {")
                     .caughtByTest(PREDECESSOR, FILES),
             Mutant.of("backup-of-another-cluster-used", "Another cluster's files are reused.")
                     .in(HEADER, "origin.equals(other.origin)", "true")
@@ -44,11 +44,12 @@ final class BackupMutants {
                             "backup-trusts-unfinished-values",
                             "A resumed backup takes over an earlier run's values without asking the cluster.")
                     .in(
-                            "cli/transfer/BackupRun.java",
+                            "cli/bulk/BackupRun.java",
                             "new Asked(predecessor, null, FIRST_PAGE_KEYS);",
                             "new Asked(predecessor, null, FIRST_PAGE_KEYS);"
                                     + " for (byte[] line : asked.window.lines()) { backup.entry(line);"
-                                    + " asked = new Asked(Predecessor.none(), BackupForm.key(line), FIRST_PAGE_KEYS); }")
+                                    + " asked = new Asked(Predecessor.none(), io.kvorum.cli.entry.RawJson"
+                                    + ".textOfMember(new String(line, \"UTF-8\"), \"key\"), FIRST_PAGE_KEYS); }")
                     .caughtByTest(INTERRUPTED, FILES),
             Mutant.of("backup-forgets-longer-attempt", "A short attempt replaces an earlier one that got further.")
                     .in(SCHEDULED, "part.bytes() <= longest", "longest > 0")
@@ -60,7 +61,7 @@ final class BackupMutants {
                     .in("cli/command/FileReplacement.java", "Files.size(next) != channel.size()", "false")
                     .caughtByTest("cli.command.FileReplacementTest", FILES),
             Mutant.of("backup-spans-two-clusters", "A backup ends well although its cluster came back empty.")
-                    .in("cli/transfer/BackupRun.java", "!origin.equals(now)", "false")
+                    .in("cli/bulk/BackupRun.java", "!origin.equals(now)", "false")
                     .caughtByTest(INTERRUPTED, FILES));
 
     private BackupMutants() {}

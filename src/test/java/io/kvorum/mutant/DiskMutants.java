@@ -9,7 +9,7 @@ final class DiskMutants {
     private static final String STORE = "storage/disk/DiskStore.java";
     private static final String TEST = "storage.engine.DiskEngineTest#";
     private static final String NO_LAG = "the tables of random clusters never lag";
-    private static final String INDEX_SCANS = "runtime.RocksTableTest#scans_of_index_rows_read_no_large_record";
+    private static final String INDEX_SCANS = "runtime.rocks.RocksTableTest#scans_of_index_rows_read_no_large_record";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of("table-written-before-the-log", "The table takes a record that the log does not have yet.")
@@ -68,10 +68,10 @@ final class DiskMutants {
             Mutant.of(
                             "table-index-shares-a-block",
                             "The last index rows of a flush share their block with a large record.")
-                    .in("runtime/RocksOptions.java", ".setBlockSizeDeviation(MAX_FREE_PERCENT_OF_BLOCK)", "")
+                    .in("runtime/rocks/RocksOptions.java", ".setBlockSizeDeviation(MAX_FREE_PERCENT_OF_BLOCK)", "")
                     .caughtByTest(INDEX_SCANS, "RocksDB is not simulated"),
             Mutant.of("table-scan-seeks-in-records", "A scan of index rows reads files that hold only records.")
-                    .in("runtime/RocksOptions.java", ".useFixedLengthPrefixExtractor(KIND_BYTES)", "")
+                    .in("runtime/rocks/RocksOptions.java", ".useFixedLengthPrefixExtractor(KIND_BYTES)", "")
                     .caughtByTest(INDEX_SCANS, "RocksDB is not simulated"),
             Mutant.of("table-compacts-during-deletes", "A wave of deletes rewrites the table at every 5%.")
                     .in("storage/space/FullCompactions.java", "isInWave && waitedNanos", "false && waitedNanos")
@@ -81,9 +81,12 @@ final class DiskMutants {
             Mutant.of(
                             "table-pauses-with-a-full-level",
                             "Compactions stay paused for deletes although level 0 fills up.")
-                    .in("runtime/RocksCompactionPause.java", "compaction-bytes\") == 0", "compaction-bytes\") >= 0")
+                    .in(
+                            "runtime/rocks/RocksCompactionPause.java",
+                            "compaction-bytes\") == 0",
+                            "compaction-bytes\") >= 0")
                     .caughtByTest(
-                            "runtime.RocksTableTest#deletion_markers_wait_for_an_expected_compaction_unless_level_0_fills_up",
+                            "runtime.rocks.RocksTableTest#deletion_markers_wait_for_an_expected_compaction_unless_level_0_fills_up",
                             "RocksDB is not simulated"),
             Mutant.of("table-hides-refused-rows", "Reads miss acknowledged records for which the table had no room.")
                     .in(

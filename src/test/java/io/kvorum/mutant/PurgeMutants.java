@@ -329,9 +329,9 @@ final class PurgeMutants {
                             "storage.disk.DiskStoreTest#an_upgrade_resumes_after_a_restart_and_then_lists_and_purges_read_no_values",
                             "it costs work, and breaks no promise"),
             Mutant.of("reopened-table-undoes-deletes", "Reopening RocksDB loses the deletes in its write buffers.")
-                    .in("runtime/RocksUnflushed.java", "batch.delete(key);", "")
+                    .in("runtime/rocks/RocksUnflushed.java", "batch.delete(key);", "")
                     .caughtByTest(
-                            "runtime.RocksTableTest#reopening_keeps_unflushed_writes_and_deletes",
+                            "runtime.rocks.RocksTableTest#reopening_keeps_unflushed_writes_and_deletes",
                             "RocksDB is not simulated"),
             Mutant.of("cleanup-ignores-differences", "A cleanup removes records that a replica lacks.")
                     .in(COMPARISON, "differing.add(found);", "")

@@ -4,10 +4,10 @@ import java.util.List;
 
 /** How anti-entropy narrows what differs, and which pages of a transfer count. */
 final class RepairMutants {
-    private static final String BUCKETS = "replication/repair/DifferingBuckets.java";
+    private static final String BUCKETS = "replication/digest/DifferingBuckets.java";
     private static final String ANTI_ENTROPY = "replication/repair/AntiEntropy.java";
     private static final String FEW_SCANS =
-            "replication.repair.DifferingBucketsTest#few_scans_leave_few_records_for_each_missed_write";
+            "replication.digest.DifferingBucketsTest#few_scans_leave_few_records_for_each_missed_write";
     private static final String CURSORS = "replication/transfer/TransferCursors.java";
     private static final String SCHEDULES = "sim.repair.RepairSchedulesTest";
     private static final String RESTARTS = "sim.repair.RestartScansTest#of_12_nodes_only_replicas_that_differ_scan";
@@ -25,7 +25,7 @@ final class RepairMutants {
                     .caughtByTest(SCHEDULES, "hints and reads repair most keys of a random cluster"),
             Mutant.of("stale-section-counts-as-equal", "A section differs only if the other replica has nothing in it.")
                     .in(
-                            "replication/repair/DifferingSections.java",
+                            "replication/digest/DifferingSections.java",
                             "own[bucket] == others[bucket]",
                             "own[bucket] == others[bucket] || others[bucket] != 0")
                     .caughtByTest(RESTARTS, "hints and reads repair most keys of a random cluster"),
@@ -33,7 +33,7 @@ final class RepairMutants {
                     .in("node/storage/StorageService.java", "store.divideDigestsAt(get.borders());", "")
                     .caughtByTest(RESTARTS, ONLY_COST),
             Mutant.of("sections-not-split", "All records of a differing section are fetched.")
-                    .in("replication/repair/Differences.java", "stopped || !pays", "true")
+                    .in("replication/digest/Differences.java", "stopped || !pays", "true")
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("long-outage-not-narrowed", "A search that fills a batch compares all its records one by one.")
                     .in(BUCKETS, "batch.width() == 1", "batch.width() == 1 || batch.count() == Buckets.MAX_COUNT")

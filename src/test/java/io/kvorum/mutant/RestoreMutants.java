@@ -4,8 +4,8 @@ import java.util.List;
 
 /** Long commands: resuming a restore, the order of a key's writes, back pressure, and deadlines. */
 final class RestoreMutants {
-    private static final String RUN = "cli/transfer/RestoreRun.java";
-    private static final String TEST = "cli.transfer.RestoreRunTest#";
+    private static final String RUN = "cli/bulk/RestoreRun.java";
+    private static final String TEST = "cli.bulk.RestoreRunTest#";
     private static final String REPEATED = "cli.backup.RepeatedRestoreTest";
     private static final String WHY = "commands are not simulated";
     private static final String REPEAT = "settleDoubts(restored, run, mode, clock, pace);";
@@ -21,16 +21,16 @@ final class RestoreMutants {
                     .caughtByTest(
                             TEST + "a_second_interruption_does_not_hide_the_writes_that_the_first_left_in_doubt", WHY),
             Mutant.of("resume-skips-gaps", "A resumed restore continues after the last key that it finds.")
-                    .in("cli/transfer/RestoredEntries.java", " && lines.get((int) index)", "")
+                    .in("cli/bulk/RestoredEntries.java", " && lines.get((int) index)", "")
                     .caughtByTest(TEST + "after_any_interruptions_a_quorum_has_every_key", WHY),
             Mutant.of("resume-compares-only-names", "Another value under a key of the backup is not other data.")
-                    .in("cli/transfer/BackupComparison.java", " || !saved.puts().containsAll(held.puts())", "")
+                    .in("cli/bulk/BackupComparison.java", " || !saved.puts().containsAll(held.puts())", "")
                     .caughtByTest(TEST + "keys_and_values_that_the_backup_lacks_are_reported", WHY),
             Mutant.of("resume-undoes-writes", "A plain resume puts the file's values over restored keys.")
                     .in(RUN, "if (mode == Mode.OVERWRITE) {", "if (mode != null) {")
                     .caughtByTest(REPEATED, WHY),
             Mutant.of("resume-trusts-a-missed-read", "A value that a linearizable read missed is not written again.")
-                    .in("cli/transfer/QuorumCheck.java", "create.accept(again);", "")
+                    .in("cli/bulk/QuorumCheck.java", "create.accept(again);", "")
                     .caughtByTest(
                             TEST + "without_overwrite_only_the_values_that_a_majority_lacks_are_written_again", WHY),
             Mutant.of("resume-drops-siblings", "`--missing-only --resume` takes a key with any value for restored.")
@@ -52,11 +52,11 @@ final class RestoreMutants {
                     .in("cli/cluster/HighestShares.java", "return !mark.isRepeating();", "return mark != null;")
                     .caughtByTest("cli.cluster.WaitLimitTest", WHY),
             Mutant.of("lanes-split-a-key", "The writes of one key go to different nodes at the same time.")
-                    .in("cli/transfer/Lane.java", "nodes.computeIfAbsent(key, nodeOf)", "nodeOf.apply(key)")
-                    .caughtByTest("cli.transfer.LaneTest", WHY),
+                    .in("cli/bulk/Lane.java", "nodes.computeIfAbsent(key, nodeOf)", "nodeOf.apply(key)")
+                    .caughtByTest("cli.bulk.LaneTest", WHY),
             Mutant.of("import-ignores-back-pressure", "Batches keep growing although a node delays them.")
-                    .in("cli/transfer/WriteWindow.java", " || tookNanos > SLOW_NANOS", "")
-                    .caughtByTest("cli.transfer.RunsTest#batches_shrink_while_a_node_delays_them", WHY));
+                    .in("cli/bulk/WriteWindow.java", " || tookNanos > SLOW_NANOS", "")
+                    .caughtByTest("cli.bulk.RunsTest#batches_shrink_while_a_node_delays_them", WHY));
 
     private RestoreMutants() {}
 }

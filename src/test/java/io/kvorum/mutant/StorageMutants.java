@@ -56,7 +56,7 @@ final class StorageMutants {
                     .in(
                             "storage/snapshot/SnapshotRun.java",
                             "        writer.finish();\n",
-                            "        OldFiles.deleteSegmentsBefore(disk, firstSegment, notice -> {});\n        writer.finish();\n")
+                            "        ObsoleteFiles.deleteSegmentsBefore(disk, firstSegment, notice -> {});\n        writer.finish();\n")
                     .caughtByTest("storage.snapshot.SnapshotTest", "one simulated cluster in some hundred shows it"),
             Mutant.of("failed-fsync-retried", "A failed fsync is tried again, and the second success is believed.")
                     .in(WRITER, "throw fsyncFailed(e);", "file.sync();")

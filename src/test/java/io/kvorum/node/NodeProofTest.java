@@ -15,7 +15,7 @@ import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TestNodes;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.CertificateBuilder;
 import java.nio.file.Path;
@@ -155,7 +155,7 @@ class NodeProofTest {
         Issued edwards =
                 authority.issue("edwards", "ops", builder -> builder.algorithm(CertificateBuilder.Algorithm.ed25519));
         assertThat(ask(edwards, "GET", "/health", null).text())
-                .contains(Credentials.bestEngine() == SslProvider.JDK ? "reachable" : "Ed25519");
+                .contains(NodeCredentials.bestEngine() == SslProvider.JDK ? "reachable" : "Ed25519");
     }
 
     @Test

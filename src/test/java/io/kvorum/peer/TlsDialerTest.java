@@ -12,7 +12,7 @@ import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
 import io.kvorum.testing.TlsServer;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.kvorum.tls.PeerEngines;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslProvider;
@@ -71,7 +71,7 @@ class TlsDialerTest {
     }
 
     SslProvider engine() {
-        return Credentials.bestEngine();
+        return NodeCredentials.bestEngine();
     }
 
     private void start(String mode, Issued ofPeer, String... more) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.KvorumException;
-import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.ring.Buckets;
 import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.buffer.Buffer;

@@ -3,12 +3,12 @@ package io.kvorum.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.request.ListedValue;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.HybridTimestamp;
 import io.kvorum.version.MalformedRecordException;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class PackedKeysCodecTest {
     private static final ListedValue PLAIN = new ListedValue(HybridTimestamp.ofMillis(2), 0, null, Expiry.NEVER_MILLIS);
     private static final ListedValue TYPED = new ListedValue(HybridTimestamp.ofMillis(1), 7, "image/png", 9);
-    private static final HeldKeys HELD = new HeldKeys(
-            new KeyPage(
+    private static final KeysResponse HELD = new KeysResponse(
+            new ListedPage(
                     List.of(new ListedKey("a\n", -1, List.of(PLAIN)), new ListedKey("€🙂", 5, List.of(PLAIN, TYPED))),
                     "🙂"),
             new RingMembers(List.of("node1")),

@@ -10,8 +10,8 @@ import io.kvorum.request.WriteRequest;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.RingMembers;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
@@ -127,7 +127,7 @@ public final class InstantReplicas implements Replicas {
         return unlessFailing(node, null);
     }
 
-    /** As a {@link io.kvorum.replication.repair.DigestSource}. */
+    /** As a {@link io.kvorum.replication.digest.DigestSource}. */
     public Future<long[]> digests(String node, Buckets buckets) {
         if (withoutDigests && !node.equals(self)) {
             return Future.failedFuture(new KvorumException(FailureCode.OVERLOADED, node + " has no time"));
@@ -144,19 +144,19 @@ public final class InstantReplicas implements Replicas {
     }
 
     @Override
-    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+    public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         lists++;
         atEachList.accept(request);
         if (hanging.contains(node)) {
-            return Promise.<HeldKeys>promise().future();
+            return Promise.<KeysResponse>promise().future();
         }
         return unlessFailing(
                 node,
-                new HeldKeys(
+                new KeysResponse(
                         page(node, request), among.get(node), null, request.withRecords() ? sentWithPages : Map.of()));
     }
 
-    private KeyPage page(String node, KeysRequest request) {
+    private ListedPage page(String node, KeysRequest request) {
         List<Record> behind = held.get(node).values().stream()
                 .filter(record -> record.key().startsWith(request.prefix())
                         && (request.after() == null || Utf8.compare(record.key(), request.after()) > 0))
@@ -172,7 +172,7 @@ public final class InstantReplicas implements Replicas {
             }
             boolean hasValue = !record.versioned().values().isEmpty();
             if ((hasValue && keys.size() == request.maxKeys()) || passedOver == maxPassedOver) {
-                return new KeyPage(keys, last);
+                return new ListedPage(keys, last);
             }
             if (hasValue) {
                 keys.add(listed(record));
@@ -182,7 +182,7 @@ public final class InstantReplicas implements Replicas {
             }
             last = record.key();
         }
-        return new KeyPage(keys, null);
+        return new ListedPage(keys, null);
     }
 
     private static String subdirectoryOf(String key, KeysRequest request) {

@@ -7,8 +7,8 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.ListTally.Merged;
 import io.kvorum.request.ListedValue;
 import io.kvorum.ring.Ring;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.testing.Keys;
 import io.kvorum.testing.Rings;
 import io.kvorum.version.Expiry;
@@ -31,9 +31,9 @@ class ListTallyTest {
     }
 
     /** What a node that has all of its ranges says of keys whose state is the same everywhere. */
-    private static HeldKeys held(String upTo, String... keys) {
-        return new HeldKeys(
-                new KeyPage(Arrays.stream(keys).map(key -> key(key, 1)).toList(), upTo), null);
+    private static KeysResponse held(String upTo, String... keys) {
+        return new KeysResponse(
+                new ListedPage(Arrays.stream(keys).map(key -> key(key, 1)).toList(), upTo), null);
     }
 
     private static List<String> keys(ListTally.Part part) {
@@ -73,8 +73,10 @@ class ListTallyTest {
         ListTally tally = ofThree();
         tally.answered(
                 "node1",
-                new HeldKeys(new KeyPage(List.of(key("alike", 1), key("changed", 1), key("gone", 1)), null), null));
-        tally.answered("node2", new HeldKeys(new KeyPage(List.of(key("alike", 1), key("changed", 2)), null), null));
+                new KeysResponse(
+                        new ListedPage(List.of(key("alike", 1), key("changed", 1), key("gone", 1)), null), null));
+        tally.answered(
+                "node2", new KeysResponse(new ListedPage(List.of(key("alike", 1), key("changed", 2)), null), null));
 
         assertThat(tally.merged().keys())
                 .extracting(Merged::key, Merged::isAlike)
@@ -109,14 +111,14 @@ class ListTallyTest {
         ListTally tally = ofThree();
         tally.answered("node1", held(null));
         assertThat(tally.isMetAllTheSame()).isFalse();
-        tally.answered("node2", new HeldKeys(new KeyPage(List.of(), null), Rings.members("node1", "node2")));
+        tally.answered("node2", new KeysResponse(new ListedPage(List.of(), null), Rings.members("node1", "node2")));
         assertThat(tally.isMetAllTheSame()).isTrue();
     }
 
     @Test
     void who_still_receives_ranges_counts_only_for_the_keys_that_it_had_before() {
         String kept = Keys.heldBy(FIVE, "node1", "node2", "node3");
-        HeldKeys receiving = new HeldKeys(new KeyPage(List.of(), null), Rings.members());
+        KeysResponse receiving = new KeysResponse(new ListedPage(List.of(), null), Rings.members());
         ListTally tally = new ListTally("node1", new Layout(FIVE, Rings.USUAL), QuorumSpec::r);
         tally.answered("node1", receiving);
         for (String node : List.of("node2", "node3", "node4")) {

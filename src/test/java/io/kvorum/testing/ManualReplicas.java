@@ -2,8 +2,8 @@ package io.kvorum.testing;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.WriteAnswer;
@@ -97,7 +97,7 @@ public final class ManualReplicas implements Replicas {
     }
 
     @Override
-    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+    public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         throw new AssertionError("nobody lists keys here");
     }
 

@@ -1,8 +1,8 @@
 package io.kvorum.testing;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.TaskStatus;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.TaskStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import java.util.List;
 
 /** Makes the statuses of nodes for tests. */

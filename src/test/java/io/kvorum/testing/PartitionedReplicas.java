@@ -5,8 +5,8 @@ import io.kvorum.cluster.PeerHealth;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.request.WriteAnswer;
@@ -73,7 +73,7 @@ final class PartitionedReplicas implements Replicas {
     }
 
     @Override
-    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+    public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         throw new AssertionError("nobody lists keys here");
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.tls;
 
-import static io.kvorum.tls.IdentityTest.authority;
-import static io.kvorum.tls.IdentityTest.valid;
+import static io.kvorum.tls.CertifiedKeyTest.authority;
+import static io.kvorum.tls.CertifiedKeyTest.valid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.access.Certified;

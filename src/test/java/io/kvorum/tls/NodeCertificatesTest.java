@@ -45,7 +45,7 @@ class NodeCertificatesTest {
     }
 
     private TlsFiles read(Issued own, String... more) {
-        return new TlsFiles(Credentials.bestEngine(), authority.settings("required", own), more);
+        return new TlsFiles(NodeCredentials.bestEngine(), authority.settings("required", own), more);
     }
 
     private List<String> warnings() {

@@ -6,7 +6,7 @@ import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.NamedFile;
 import io.kvorum.runtime.SystemClock;
@@ -87,8 +87,8 @@ public final class TokenCommand {
             return new JsonObject().put("digest", all.digest()).put("accounts", listed);
         }
 
-        private static Table table(Accounts all, long now) {
-            Table table = new Table("NAME", "STATE", "PROOF", "EXPIRES", "RIGHTS", "CHANGED-BY");
+        private static TextTable table(Accounts all, long now) {
+            TextTable table = new TextTable("NAME", "STATE", "PROOF", "EXPIRES", "RIGHTS", "CHANGED-BY");
             for (Account account : all.all()) {
                 table.row(
                         account.name(),

@@ -1,9 +1,9 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.cli.terminal.Table;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.terminal.TextTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,8 +25,8 @@ record Backup(Path file, Instant began, BackupHeader header, long keys) {
         }
     }
 
-    static Table table(List<Backup> backups) throws IOException {
-        Table table = new Table("NAME", "BYTES", "PREFIX", "KEYS", "CLUSTER", "ID");
+    static TextTable table(List<Backup> backups) throws IOException {
+        TextTable table = new TextTable("NAME", "BYTES", "PREFIX", "KEYS", "CLUSTER", "ID");
         for (Backup backup : backups) {
             String prefix = backup.isReadable() ? backup.prefix() : "(unreadable)";
             table.row(

@@ -1,19 +1,19 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.backupfile.BackupDigest;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.Predecessor;
+import io.kvorum.cli.bulk.BackupRun;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.entry.Pace;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Progress;
 import io.kvorum.cli.terminal.Terminal;
-import io.kvorum.cli.transfer.BackupDigest;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupRun;
-import io.kvorum.cli.transfer.Pace;
-import io.kvorum.cli.transfer.Predecessor;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.replication.task.Task;

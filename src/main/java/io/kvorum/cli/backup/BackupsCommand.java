@@ -1,12 +1,12 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.backupfile.BackupReader;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.DurationOption;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.terminal.Console;
-import io.kvorum.cli.transfer.BackupReader;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.storage.metadata.SetAsideFiles;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.cli.transfer.CsvOptions;
-import io.kvorum.cli.transfer.CsvOptions.Column;
-import io.kvorum.cli.transfer.CsvOptions.Spaces;
+import io.kvorum.cli.format.CsvOptions;
+import io.kvorum.cli.format.CsvOptions.Column;
+import io.kvorum.cli.format.CsvOptions.Spaces;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,19 +1,19 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.bulk.ExportRun;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
 import io.kvorum.cli.command.TypedPath;
+import io.kvorum.cli.entry.LineSink;
+import io.kvorum.cli.entry.ReplacingSink;
+import io.kvorum.cli.entry.ResumePoint;
+import io.kvorum.cli.entry.Sink;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Progress;
 import io.kvorum.cli.terminal.ReaderGoneException;
 import io.kvorum.cli.terminal.Terminal;
-import io.kvorum.cli.transfer.ExportRun;
-import io.kvorum.cli.transfer.LineSink;
-import io.kvorum.cli.transfer.ReplacingSink;
-import io.kvorum.cli.transfer.ResumePoint;
-import io.kvorum.cli.transfer.Sink;
 import io.kvorum.json.fast.Utf8;
 import io.kvorum.runtime.OwnerOnly;
 import io.vertx.core.Future;

@@ -1,16 +1,16 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.bulk.ImportRun;
+import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.entry.Items;
+import io.kvorum.cli.format.ExpiryItems;
+import io.kvorum.cli.format.FileFormat;
+import io.kvorum.cli.format.Formats;
+import io.kvorum.cli.format.ImportOptions;
 import io.kvorum.cli.terminal.Console;
-import io.kvorum.cli.transfer.ExpiryItems;
-import io.kvorum.cli.transfer.FileFormat;
-import io.kvorum.cli.transfer.Formats;
-import io.kvorum.cli.transfer.ImportOptions;
-import io.kvorum.cli.transfer.ImportRun;
-import io.kvorum.cli.transfer.ImportRun.Mode;
-import io.kvorum.cli.transfer.Items;
 import java.nio.charset.Charset;
 import java.time.ZoneId;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.backupfile.Predecessor;
 import io.kvorum.cli.command.FileReplacement;
-import io.kvorum.cli.transfer.Predecessor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,11 +1,11 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupWriter;
+import io.kvorum.cli.backupfile.Predecessor;
 import io.kvorum.cli.command.FileReplacement;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupWriter;
-import io.kvorum.cli.transfer.GzipBlocks;
-import io.kvorum.cli.transfer.Pace;
-import io.kvorum.cli.transfer.Predecessor;
+import io.kvorum.cli.entry.GzipBlocks;
+import io.kvorum.cli.entry.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;

@@ -1,9 +1,9 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.backupfile.BackupDigest;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.Predecessor;
 import io.kvorum.cli.command.FileReplacement;
-import io.kvorum.cli.transfer.BackupDigest;
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.Predecessor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.bulk.ImportRun;
+import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.format.SetAsideItems;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.KeySpelling;
-import io.kvorum.cli.transfer.ImportRun;
-import io.kvorum.cli.transfer.ImportRun.Mode;
-import io.kvorum.cli.transfer.SetAsideItems;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupReader;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

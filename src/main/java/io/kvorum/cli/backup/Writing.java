@@ -1,13 +1,13 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.cli.bulk.ImportRun;
+import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClusterCalls;
+import io.kvorum.cli.entry.Items;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.cli.terminal.Progress;
-import io.kvorum.cli.transfer.ImportRun;
-import io.kvorum.cli.transfer.ImportRun.Mode;
-import io.kvorum.cli.transfer.Items;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.SystemClock;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 /**
- * The commands that back up, restore, export and import keys. The file formats are in {@code cli.transfer}.
+ * The commands that back up, restore, export and import keys. Their runs are in {@code cli.bulk}, and their file formats
+ * in {@code cli.backupfile} and {@code cli.format}.
  *
  * <h2>Backup files</h2>
  *

@@ -5,7 +5,7 @@ import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.KeyArgument;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.client.RawClient;
 import io.kvorum.runtime.PlainJson;
 import io.kvorum.text.ListFormat;
@@ -53,7 +53,7 @@ public final class ClusterCommand {
             super(console);
         }
 
-        void show(JsonObject answer, Table table) {
+        void show(JsonObject answer, TextTable table) {
             console().println(output.json() ? PlainJson.encodePrettily(answer) : table.toString());
         }
     }
@@ -260,7 +260,7 @@ public final class ClusterCommand {
             JsonObject answer = askRaw(client -> client.ring());
             JsonObject shares = answer.getJsonObject("shares", new JsonObject());
             JsonArray tokens = answer.getJsonArray("tokens", new JsonArray());
-            Table table = new Table("NODE", "SHARE", "TOKENS");
+            TextTable table = new TextTable("NODE", "SHARE", "TOKENS");
             for (String node : shares.fieldNames()) {
                 long held = tokens.stream()
                         .filter(token -> node.equals(((JsonObject) token).getString("node")))
@@ -292,7 +292,7 @@ public final class ClusterCommand {
         @Override
         protected void execute() {
             JsonObject answer = askRaw(client -> client.owners(argument.key()));
-            Table table = new Table("ID", "ADDRESS", "SELF", "REACHABLE");
+            TextTable table = new TextTable("ID", "ADDRESS", "SELF", "REACHABLE");
             for (Object owner : answer.getJsonArray("owners", new JsonArray())) {
                 JsonObject node = (JsonObject) owner;
                 table.row(node.getString("id"), node.getString("address"), yes(node, "self"), yes(node, "reachable"));
@@ -301,11 +301,11 @@ public final class ClusterCommand {
         }
     }
 
-    private static Table members(JsonObject answer) {
+    private static TextTable members(JsonObject answer) {
         JsonArray nodes = answer.getJsonArray("nodes", new JsonArray());
         boolean hasZones = nodes.stream().anyMatch(member -> ((JsonObject) member).containsKey("zone"));
         int columns = hasZones ? MEMBER.length : MEMBER.length - 1;
-        Table table = new Table(Arrays.copyOf(MEMBER, columns));
+        TextTable table = new TextTable(Arrays.copyOf(MEMBER, columns));
         for (Object member : nodes) {
             JsonObject node = (JsonObject) member;
             Object[] cells = {

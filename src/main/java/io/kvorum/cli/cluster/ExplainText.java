@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.terminal.Figures;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class ExplainText {
     }
 
     private static String replicas(JsonObject answer) {
-        Table table = new Table("REPLICA", "STATE", "ETAG", "EXPIRES", "HOLDS");
+        TextTable table = new TextTable("REPLICA", "STATE", "ETAG", "EXPIRES", "HOLDS");
         for (JsonObject replica : objects(answer, "replicas")) {
             String node = replica.getString("node");
             String state = replica.getString("state");
@@ -100,7 +100,7 @@ final class ExplainText {
     }
 
     private static String walk(String heading, JsonObject layout) {
-        Table table = new Table("TOKEN", "NODE", "ZONE", "ROLE");
+        TextTable table = new TextTable("TOKEN", "NODE", "ZONE", "ROLE");
         for (JsonObject token : objects(layout, "tokens")) {
             String node = token.getString("node");
             String role =

@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.terminal.Figures;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -39,7 +39,7 @@ final class LayoutText {
             return unchanged(plan.getJsonObject("to"));
         }
         boolean hasTables = objects(plan, "nodes").stream().anyMatch(node -> node.containsKey("tablePeakBytes"));
-        Table table = new Table("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
+        TextTable table = new TextTable("ID", "HOLDS", "WILL-HOLD", hasTables ? "SIZE" : "MEMORY", "PEAK", "LIMIT");
         List<JsonObject> nodes = objects(plan, "nodes").stream()
                 .sorted(Comparator.comparing(node -> node.getString("id"), NodeNames.ORDER))
                 .toList();

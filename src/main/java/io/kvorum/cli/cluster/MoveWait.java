@@ -2,7 +2,7 @@ package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.cluster.LayoutGoal.State;
 import io.kvorum.cli.command.CliException;
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.failure.FailureCode.Exit;
@@ -16,12 +16,12 @@ import java.util.Map;
 
 /** Waits for an elected layout change. Also polls all members of the new layout, because the given server may leave or restart. */
 final class MoveWait {
-    private final Session session;
+    private final CommandSession session;
     private final Waiting waiting;
     private final KvClientOptions servers;
     private final LayoutGoal goal;
 
-    MoveWait(Session session, Waiting waiting, KvClientOptions servers, LayoutGoal goal) {
+    MoveWait(CommandSession session, Waiting waiting, KvClientOptions servers, LayoutGoal goal) {
         this.session = session;
         this.waiting = waiting;
         this.servers = servers;

@@ -2,8 +2,8 @@ package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.command.ExitStatusHelp;
-import io.kvorum.cli.command.Session;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Format;
 import io.kvorum.client.KvClientException;
@@ -200,7 +200,7 @@ public final class SetCommand extends ClientCommand {
     }
 
     /** With {@code --wait}, retries the request until the response is final. On timeout, the command fails with the last error. */
-    private LayoutGoal insist(Session session, RawClient client, Waiting waiting) {
+    private LayoutGoal insist(CommandSession session, RawClient client, Waiting waiting) {
         String before = null;
         while (true) {
             try {
@@ -231,7 +231,7 @@ public final class SetCommand extends ClientCommand {
     }
 
     /** Sends the request once and prints the response. Returns null if no change was elected. */
-    private LayoutGoal submit(Session session, RawClient client) {
+    private LayoutGoal submit(CommandSession session, RawClient client) {
         JsonObject view = keep == null ? null : session.await(client.layout());
         JsonObject request = request(keep != null ? kept(view) : members == null ? null : ids(members));
         if (request.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.kvorum.cli.cluster;
 
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -6,7 +6,7 @@ import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Figures;
 import io.kvorum.cli.terminal.Format;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.client.RejectedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
@@ -108,7 +108,7 @@ public final class StatusCommand extends ClientCommand {
         return nodes;
     }
 
-    private static Table table(JsonObject status) {
+    private static TextTable table(JsonObject status) {
         List<JsonObject> nodes = nodes(status);
         boolean hasZones = nodes.stream().anyMatch(node -> node.containsKey("zone"));
         boolean hasTables =
@@ -120,7 +120,7 @@ public final class StatusCommand extends ClientCommand {
         if (hasTables) {
             columns.addAll(List.of("ENGINE", "ROOM"));
         }
-        Table table = new Table(columns.toArray(String[]::new));
+        TextTable table = new TextTable(columns.toArray(String[]::new));
         for (JsonObject node : nodes) {
             List<Object> cells = new ArrayList<>(Arrays.<Object>asList(
                     node.getString("id"),

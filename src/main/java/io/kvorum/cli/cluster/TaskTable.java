@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.terminal.Figures;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class TaskTable {
                         .add(new Row(node.getString("id"), task));
             }
         }
-        Table table = new Table("TASK", "NODE", "DONE", "RATE", "LEFT", "STATE");
+        TextTable table = new TextTable("TASK", "NODE", "DONE", "RATE", "LEFT", "STATE");
         List<String> omitted = new ArrayList<>();
         byKind.forEach((kind, rows) -> {
             List<Row> shown = rows;
@@ -54,7 +54,7 @@ final class TaskTable {
         return lines;
     }
 
-    private static void add(Table table, String kind, Row row) {
+    private static void add(TextTable table, String kind, Row row) {
         Double done = row.task().getDouble("done");
         Long left = row.task().getLong("secondsLeft");
         JsonObject command = row.task().getJsonObject("command");

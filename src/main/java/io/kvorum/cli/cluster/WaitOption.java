@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.command.DurationOption;
-import io.kvorum.cli.command.Session;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
@@ -52,7 +52,7 @@ public final class WaitOption {
     }
 
     /** Starts the clock. */
-    Waiting begin(Console console, Session session) {
+    Waiting begin(Console console, CommandSession session) {
         return new Waiting(console, session, limit());
     }
 
@@ -66,7 +66,7 @@ public final class WaitOption {
      */
     public void await(Console console, KvClientOptions servers, JsonObject changed, DownMembers down, String safe) {
         if (isWanted()) {
-            try (Session session = new Session();
+            try (CommandSession session = new CommandSession();
                     Waiting waiting = begin(console, session)) {
                 waiting.untilSettled(new MemberCalls(session.vertx(), servers, changed), down, safe);
             }
@@ -76,7 +76,7 @@ public final class WaitOption {
     /** Blocks until a move has removed the member, if waiting was requested. */
     void awaitRemoval(Console console, KvClientOptions servers, String id) {
         if (isWanted()) {
-            try (Session session = new Session();
+            try (CommandSession session = new CommandSession();
                     Waiting waiting = begin(console, session)) {
                 JsonObject view =
                         session.await(RawClient.http(session.vertx(), servers).layout());

@@ -1,7 +1,7 @@
 package io.kvorum.cli.cluster;
 
 import io.kvorum.cli.command.CliException;
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.failure.FailureCode.Exit;
 import io.vertx.core.Future;
@@ -22,7 +22,7 @@ final class Waiting implements AutoCloseable {
     private static final int MAX_COLUMNS = 79;
 
     private final Console console;
-    private final Session session;
+    private final CommandSession session;
     private final WaitLimit limit;
     private final HighestShares shares = new HighestShares();
     private long pauseMillis = FIRST_PAUSE_MILLIS;
@@ -31,7 +31,7 @@ final class Waiting implements AutoCloseable {
     /** The width of the progress line on screen, in columns. */
     private int width;
 
-    Waiting(Console console, Session session, WaitLimit limit) {
+    Waiting(Console console, CommandSession session, WaitLimit limit) {
         this.console = console;
         this.session = session;
         this.limit = limit;

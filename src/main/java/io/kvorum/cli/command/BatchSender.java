@@ -1,6 +1,6 @@
 package io.kvorum.cli.command;
 
-import io.kvorum.cli.transfer.Lane;
+import io.kvorum.cli.bulk.Lane;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.RawClient;
 import io.kvorum.client.UnavailableException;

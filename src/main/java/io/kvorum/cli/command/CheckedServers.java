@@ -1,6 +1,6 @@
 package io.kvorum.cli.command;
 
-import io.kvorum.cli.transfer.Cluster;
+import io.kvorum.cli.bulk.Cluster;
 import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
@@ -30,7 +30,7 @@ public final class CheckedServers {
 
     private static final long RECHECK_MILLIS = 500;
 
-    private final Session session;
+    private final CommandSession session;
     private final KvClientOptions given;
     private final List<Server> servers;
     private RawClient anyServer;
@@ -80,7 +80,7 @@ public final class CheckedServers {
         }
     }
 
-    public CheckedServers(Session session, KvClientOptions given) {
+    public CheckedServers(CommandSession session, KvClientOptions given) {
         this.session = session;
         this.given = given;
         this.servers = given.endpoints().stream().distinct().map(Server::new).toList();

@@ -69,7 +69,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Runs work that sends any number of key-value requests. */
-    protected final void askMore(BiConsumer<Session, KvClient> work) {
+    protected final void askMore(BiConsumer<CommandSession, KvClient> work) {
         ask(patient(), (session, options) -> {
             work.accept(session, KvClient.http(session.vertx(), options));
             return null;
@@ -98,8 +98,8 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
 
     /** Runs the work with its own Vert.x instance, which is closed afterwards. */
-    protected static <T> T ask(KvClientOptions options, BiFunction<Session, KvClientOptions, T> work) {
-        try (Session session = new Session()) {
+    protected static <T> T ask(KvClientOptions options, BiFunction<CommandSession, KvClientOptions, T> work) {
+        try (CommandSession session = new CommandSession()) {
             return work.apply(session, options);
         } catch (UnavailableException e) {
             throw named(e, options);

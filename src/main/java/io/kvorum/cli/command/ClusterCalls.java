@@ -1,9 +1,9 @@
 package io.kvorum.cli.command;
 
-import io.kvorum.cli.transfer.BackupPages;
-import io.kvorum.cli.transfer.Cluster;
-import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.BackupPages;
+import io.kvorum.cli.bulk.Cluster;
+import io.kvorum.cli.entry.Pace;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
@@ -28,7 +28,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
     /** A member that hangs must not hold up the first batch for a whole timeout. */
     private static final long MAX_ROUTING_SECONDS = 5;
 
-    private final Session session;
+    private final CommandSession session;
     private final Tasks tasks;
     private KvClientOptions options;
     private RawClient raw;
@@ -48,7 +48,7 @@ public final class ClusterCalls implements Cluster, BackupPages {
     private boolean acceptsTooFewReplicas;
     private Runnable whenPartial = () -> {};
 
-    public ClusterCalls(Session session, KvClientOptions options) {
+    public ClusterCalls(CommandSession session, KvClientOptions options) {
         this.session = session;
         this.tasks = new CommandTasks(session, options);
         connect(options);

@@ -1,6 +1,6 @@
 package io.kvorum.cli.command;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.task.ReportedTasks;

@@ -16,10 +16,10 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Connects the tasks of a command to its cluster. A task ends with the session at the latest. */
 final class CommandTasks implements Tasks {
-    private final Session session;
+    private final CommandSession session;
     private final KvClientOptions options;
 
-    CommandTasks(Session session, KvClientOptions options) {
+    CommandTasks(CommandSession session, KvClientOptions options) {
         this.session = session;
         this.options = options;
     }

@@ -1,6 +1,6 @@
 package io.kvorum.cli.command;
 
-import io.kvorum.cli.transfer.StoppedException;
+import io.kvorum.cli.bulk.StoppedException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.FailureCode.Exit;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.kvorum.cli.keys;
 import io.kvorum.cli.backup.Writing;
 import io.kvorum.cli.command.CheckedServers;
 import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.command.Failures;
-import io.kvorum.cli.command.Session;
 import io.kvorum.client.BatchOutcome;
 import io.kvorum.client.BatchRequest;
 import io.kvorum.client.DeleteOptions;
@@ -17,13 +17,13 @@ import java.util.Map;
 
 /** Deletes many keys on the thread of a command. */
 final class Deletion {
-    private final Session session;
+    private final CommandSession session;
     private final CheckedServers servers;
     private final Map<List<String>, KvClient> clients = new HashMap<>();
     private final DeleteOptions options;
     private long count;
 
-    Deletion(Session session, KvClientOptions servers, DeleteOptions options) {
+    Deletion(CommandSession session, KvClientOptions servers, DeleteOptions options) {
         this.session = session;
         this.servers = new CheckedServers(session, servers);
         this.options = options;

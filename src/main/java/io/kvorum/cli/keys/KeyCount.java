@@ -1,6 +1,6 @@
 package io.kvorum.cli.keys;
 
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.UnavailableException;
@@ -16,7 +16,7 @@ final class KeyCount {
     private KeyCount() {}
 
     /** Asks the node to count, which is fastest. If that single request times out, counts page by page, each with its own timeout. */
-    static long of(Session session, KvClient client, String prefix, Clock clock) {
+    static long of(CommandSession session, KvClient client, String prefix, Clock clock) {
         long beganNanos = clock.nanoTime();
         try {
             return session.await(client.count(prefix));

@@ -1,6 +1,6 @@
 package io.kvorum.cli.keys;
 
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KeyPage;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.ListOptions;
@@ -20,12 +20,13 @@ final class KeyPages {
      * @param options the list options, whose limit applies to all pages together
      * @return the last key if the limit cut the list short, otherwise null
      */
-    static String each(Session session, KvClient client, ListOptions options, Consumer<KeyPage> taker) {
+    static String each(CommandSession session, KvClient client, ListOptions options, Consumer<KeyPage> taker) {
         return each(session, () -> client, options, taker);
     }
 
     /** Pages through a listing with a client that may change between pages. */
-    static String each(Session session, Supplier<KvClient> client, ListOptions options, Consumer<KeyPage> taker) {
+    static String each(
+            CommandSession session, Supplier<KvClient> client, ListOptions options, Consumer<KeyPage> taker) {
         int left = options.limit() == 0 ? Integer.MAX_VALUE : options.limit();
         Future<KeyPage> coming = client.get().list(options.limit(Math.min(left, PAGE)));
         while (true) {

@@ -2,7 +2,7 @@ package io.kvorum.cli.keys;
 
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.kvorum.cli.terminal.KeySpelling;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.SiblingView;
 import io.kvorum.json.fast.Utf8;
@@ -62,14 +62,14 @@ public interface KeyPrinter {
     /** Aligned columns, which may grow from page to page. */
     final class Columns implements KeyPrinter {
         private final boolean values;
-        private final Table table;
+        private final TextTable table;
 
         Columns(boolean values) {
             this.values = values;
             // The value comes last, because it may contain spaces.
             this.table = values
-                    ? new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES", "VALUE")
-                    : new Table("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES");
+                    ? new TextTable("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES", "VALUE")
+                    : new TextTable("KEY", "BYTES", "TYPE", "CHANGED", "EXPIRES");
         }
 
         @Override

@@ -1,15 +1,15 @@
 package io.kvorum.cli.keys;
 
 import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.command.ExitStatusHelp;
-import io.kvorum.cli.command.Session;
 import io.kvorum.cli.command.Slips;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Figures;
 import io.kvorum.cli.terminal.Format;
 import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.cli.terminal.Progress;
-import io.kvorum.cli.terminal.Table;
+import io.kvorum.cli.terminal.TextTable;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientException;
@@ -85,7 +85,7 @@ public final class UsageCommand extends ClientCommand {
         }
     }
 
-    private void scan(Session session, KvClient client, Usage usage) {
+    private void scan(CommandSession session, KvClient client, Usage usage) {
         ListOptions options = new ListOptions(prefix, null, 0, false, target().timeout(), null, false);
         try (Progress progress =
                 new Progress(console(), keys -> Double.NaN, "Use a longer prefix to scan fewer keys.")) {
@@ -152,7 +152,7 @@ public final class UsageCommand extends ClientCommand {
     }
 
     private static String text(Usage usage, List<JsonObject> quotas) {
-        Table directories = new Table("SIZE", "SHARE", "KEYS", "NO-TTL", "PREFIX");
+        TextTable directories = new TextTable("SIZE", "SHARE", "KEYS", "NO-TTL", "PREFIX");
         BiConsumer<Usage.Sum, String> row = (sum, name) -> directories.row(
                 Figures.size(sum.bytes()),
                 share(sum.bytes(), usage.total().bytes()),
@@ -165,7 +165,7 @@ public final class UsageCommand extends ClientCommand {
         }
         row.accept(usage.total(), "(total)");
 
-        Table keys = new Table("SIZE", "KEY");
+        TextTable keys = new TextTable("SIZE", "KEY");
         usage.largestKeys().forEach(key -> keys.row(Figures.size(key.bytes()), KeySpelling.of(key.name())));
         return directories
                 + (usage.total().keys() == 0 ? "" : "\n\n" + keys)
@@ -186,8 +186,8 @@ public final class UsageCommand extends ClientCommand {
         return prefix.isEmpty() ? "all keys" : "prefix \"" + prefix + "\"";
     }
 
-    private static Table table(List<JsonObject> quotas) {
-        Table table = new Table("USED", "LIMIT", "FULL", "NODE", "QUOTA");
+    private static TextTable table(List<JsonObject> quotas) {
+        TextTable table = new TextTable("USED", "LIMIT", "FULL", "NODE", "QUOTA");
         for (JsonObject quota : quotas) {
             long used = quota.getLong("usedBytes");
             long limit = quota.getLong("limitBytes");

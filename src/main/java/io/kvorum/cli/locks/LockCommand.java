@@ -2,9 +2,9 @@ package io.kvorum.cli.locks;
 
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.ClientCommand;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.command.DurationOption;
 import io.kvorum.cli.command.Failures;
-import io.kvorum.cli.command.Session;
 import io.kvorum.cli.process.CaughtSignals;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.client.ConflictException;
@@ -204,7 +204,8 @@ public final class LockCommand extends ClientCommand {
     }
 
     /** Empty when a signal has ended the wait, or the command is skipped. */
-    private Optional<KvLock> acquire(Session session, KvSharedData shared, LockOptions options, CaughtSignals signals) {
+    private Optional<KvLock> acquire(
+            CommandSession session, KvSharedData shared, LockOptions options, CaughtSignals signals) {
         long startNanos = clock.nanoTime();
         Duration step = Duration.ZERO;
         Class<?> told = null;
@@ -278,7 +279,7 @@ public final class LockCommand extends ClientCommand {
     }
 
     /** The work is done by now, so a failure here does not change the exit status. */
-    private void release(Session session, KvLock lock) {
+    private void release(CommandSession session, KvLock lock) {
         boolean held = lock.isHeld();
         try {
             // A command that never started has not used its turn, so another machine may run it.

@@ -1,6 +1,6 @@
 package io.kvorum.cli.terminal;
 
-import io.kvorum.cli.transfer.Report;
+import io.kvorum.cli.bulk.Report;
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.SystemClock;
 import java.util.Locale;

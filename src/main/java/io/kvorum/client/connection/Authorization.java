@@ -21,7 +21,7 @@ public final class Authorization {
     private static final long IDLE_SECONDS = 5;
 
     /** Null when the header never changes. */
-    private final Supplier<Token> source;
+    private final Supplier<BearerToken> source;
 
     private final LongSupplier nanoTime;
 
@@ -52,10 +52,10 @@ public final class Authorization {
         this.nanoTime = nanoTime;
         this.staleNanos = nanoTime.getAsLong();
         if (credentials.tokenFile() != null) {
-            source = () -> Token.read(credentials.tokenFile());
+            source = () -> BearerToken.read(credentials.tokenFile());
             take(source.get());
             staleNanos = nanoTime.getAsLong() + FRESH_NANOS;
-        } else if (credentials.token() instanceof Token fixed) {
+        } else if (credentials.token() instanceof BearerToken fixed) {
             source = null;
             take(fixed);
         } else {
@@ -63,11 +63,11 @@ public final class Authorization {
         }
     }
 
-    private void take(Token token) {
+    private void take(BearerToken token) {
         header = "Bearer " + token.secret();
     }
 
-    private static Token supplied(Supplier<String> supplier) {
+    private static BearerToken supplied(Supplier<String> supplier) {
         String text;
         try {
             text = supplier.get();
@@ -77,7 +77,7 @@ public final class Authorization {
             throw new IllegalArgumentException(
                     "The token supplier threw " + e.getClass().getName());
         }
-        return new Token(text);
+        return new BearerToken(text);
     }
 
     /** Returns the header's value, or null if there is no token. */

@@ -2,7 +2,7 @@ package io.kvorum.client.connection;
 
 import io.kvorum.client.Credentials;
 import io.kvorum.runtime.NamedFile;
-import io.kvorum.tls.Identity;
+import io.kvorum.tls.CertifiedKey;
 import io.kvorum.tls.Pem;
 import io.kvorum.tls.Trust;
 import io.netty.handler.ssl.ClientAuth;
@@ -57,7 +57,7 @@ public final class ClientTls {
             NamedFile key =
                     NamedFile.secret("The client's key file", credentials.key().toString());
             options.setKeyCertOptions(KeyCertOptions.wrap(
-                    Identity.read(chain, chain.read(), key, key.read()).keyManagers()));
+                    CertifiedKey.read(chain, chain.read(), key, key.read()).keyManagers()));
         }
         return options;
     }

@@ -1,6 +1,6 @@
 package io.kvorum.client.connection;
 
-import io.kvorum.runtime.AddressCache;
+import io.kvorum.runtime.dns.AddressCache;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;

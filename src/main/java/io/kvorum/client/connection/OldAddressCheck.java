@@ -1,7 +1,7 @@
 package io.kvorum.client.connection;
 
-import io.kvorum.runtime.AddressCache;
 import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.dns.AddressCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

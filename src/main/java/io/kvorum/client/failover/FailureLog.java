@@ -4,7 +4,7 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.failure.FailureCode;
@@ -53,7 +53,7 @@ public final class FailureLog {
     }
 
     public void unreachable(Endpoint endpoint, Throwable failure) {
-        if (Handshakes.failed(failure)) {
+        if (HandshakeAdvice.failed(failure)) {
             handshake = failure;
         }
         add(endpoint, unsent(endpoint, failure));
@@ -120,8 +120,8 @@ public final class FailureLog {
 
     /** Describes the failure of a request that never reached the endpoint. */
     public static String unsent(Endpoint endpoint, Throwable failure) {
-        if (Handshakes.failed(failure)) {
-            return "Cannot connect to " + endpoint + ": " + Handshakes.explain(endpoint, failure);
+        if (HandshakeAdvice.failed(failure)) {
+            return "Cannot connect to " + endpoint + ": " + HandshakeAdvice.explain(endpoint, failure);
         }
         boolean isOutOfReach = failure instanceof SocketException
                 || failure instanceof UnknownHostException

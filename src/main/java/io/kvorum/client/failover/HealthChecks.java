@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -179,7 +179,7 @@ public final class HealthChecks {
                 running = false;
                 if (report.failed()) {
                     // A failed TLS handshake says nothing about the connections that are already open.
-                    if (!Handshakes.failed(report.cause())) {
+                    if (!HandshakeAdvice.failed(report.cause())) {
                         cutOff(FailureLog.reason(report.cause()));
                     }
                     return;

@@ -3,7 +3,7 @@ package io.kvorum.client.transport;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.client.failover.EndpointStats;
 import io.kvorum.client.failover.HealthChecks.Report;
 import io.kvorum.client.failover.RetryReason;
@@ -242,7 +242,7 @@ final class CallAttempt implements Outbox.Call {
         }
         if (failure instanceof ConnectionPoolTooBusyException) {
             queueFull();
-        } else if (abandon == null || Handshakes.refusedOurCertificate(failure)) {
+        } else if (abandon == null || HandshakeAdvice.refusedOurCertificate(failure)) {
             unsend();
             transport.endpoints().failed(endpoint, sinceNanos);
             pending.log().unreachable(endpoint, failure);

@@ -5,7 +5,7 @@ import io.kvorum.client.connection.Authorization;
 import io.kvorum.client.connection.ClientTls;
 import io.kvorum.client.connection.Connector;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.client.connection.OldAddressCheck;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.HealthChecks;
@@ -26,12 +26,12 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.Operation;
 import io.kvorum.request.retry.WriteIds;
-import io.kvorum.runtime.AddressCache;
-import io.kvorum.runtime.FreshNames;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.runtime.WebRequests;
+import io.kvorum.runtime.dns.AddressCache;
+import io.kvorum.runtime.dns.FreshNames;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -527,7 +527,7 @@ public final class HttpTransport {
                     }
                 })
                 .recover(failure -> Future.failedFuture(
-                        failure instanceof TimeoutException || Handshakes.refusedOurCertificate(failure)
+                        failure instanceof TimeoutException || HandshakeAdvice.refusedOurCertificate(failure)
                                 ? failure
                                 : new IOException("the node closed the connection after the"
                                         + " TLS handshake. Check that the client certificate"

@@ -7,7 +7,7 @@ import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.client.failover.Endpoints;
 import io.kvorum.client.failover.FailureLog;
 import io.kvorum.client.failover.RetryReason;
@@ -357,7 +357,8 @@ public final class RetryingCall<T> {
         }
         if (next == Next.FAIL) {
             routing.learnFrom(attempt);
-            pending.fail(Handshakes.explainRefusal(failure, transport.options().credentials()));
+            pending.fail(
+                    HandshakeAdvice.explainRefusal(failure, transport.options().credentials()));
             return;
         }
         pending.log().add(failure);

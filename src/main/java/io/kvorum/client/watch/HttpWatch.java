@@ -5,7 +5,7 @@ import io.kvorum.client.RejectedException;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.connection.Handshakes;
+import io.kvorum.client.connection.HandshakeAdvice;
 import io.kvorum.client.failover.FailureLog;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.protocol.Exceptions;
@@ -39,7 +39,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     private final Endpoint endpoint;
     private final WatchOptions options;
     private final Duration silence;
-    private final ServerSentEvents parser;
+    private final EventStreamParser parser;
     private final long begunNanos;
 
     private Promise<Void> renewal;
@@ -60,7 +60,7 @@ public final class HttpWatch implements WatchTransport.Connection {
         this.endpoint = endpoint;
         this.options = options;
         this.silence = silence;
-        this.parser = new ServerSentEvents(transport.options().maxAnswerBytes());
+        this.parser = new EventStreamParser(transport.options().maxAnswerBytes());
     }
 
     /**
@@ -231,7 +231,7 @@ public final class HttpWatch implements WatchTransport.Connection {
         transport.endpoints().answered(endpoint, begunNanos);
         return answer.refusesParameter(RequestFields.WATCH.name())
                 ? WatchAnswers.tooOld("The node at " + endpoint)
-                : Handshakes.explainRefusal(
+                : HandshakeAdvice.explainRefusal(
                         answer.failure(false), transport.options().credentials());
     }
 
@@ -269,7 +269,7 @@ public final class HttpWatch implements WatchTransport.Connection {
     private void unreachable(Throwable failure) {
         if (end == null) {
             transport.endpoints().failed(endpoint, begunNanos);
-            String why = request == null || Handshakes.failed(failure)
+            String why = request == null || HandshakeAdvice.failed(failure)
                     ? FailureLog.unsent(endpoint, failure)
                     : FailureLog.unanswered(endpoint, failure);
             finish(WatchAnswers.passing(why, failure));

@@ -1,7 +1,7 @@
 package io.kvorum.http.batch;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.kvorum.gateway.Batch;
+import io.kvorum.gateway.BatchExecution;
 import io.kvorum.gateway.BatchItem;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.MediaType;
@@ -17,7 +17,7 @@ import java.util.function.Function;
  * short response is sent whole. A longer one is streamed, and no further item starts while the client is not reading
  * it. Used on one event loop.
  */
-final class BatchAnswer implements Batch.Transport {
+final class BatchAnswer implements BatchExecution.Transport {
     /** A response below this size is held back until it is complete. */
     private static final int SHORT_BYTES = 64 * 1024;
     /**
@@ -48,7 +48,7 @@ final class BatchAnswer implements Batch.Transport {
 
     private final CharSequence type;
     private final boolean array;
-    private final Batch batch;
+    private final BatchExecution batch;
     private final Promise<Answer> answer = Promise.promise();
     private final ByteArrayBuilder ready = new ByteArrayBuilder();
     /** The scheduler for unordered mode; null if results keep the order of the items. */
@@ -74,7 +74,7 @@ final class BatchAnswer implements Batch.Transport {
      * @param batch creates the batch for this transport
      * @param type the response's media type: JSON puts the results in an array, and NDJSON puts each on its own line
      */
-    BatchAnswer(Function<Batch.Transport, Batch> batch, String type) {
+    BatchAnswer(Function<BatchExecution.Transport, BatchExecution> batch, String type) {
         this.array = type.equals(MediaType.JSON_NAME);
         this.type = array ? type : MediaType.NDJSON_IN_UTF8;
         this.batch = batch.apply(this);

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Rights;
 import io.kvorum.bus.StatusMessages.ReportTask;
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonBytes;

@@ -30,7 +30,7 @@ public final class Guard {
     private final Clock clock;
     private final WebPages pages;
     private final Authenticator authenticator;
-    private final Members members;
+    private final MemberAuthorization members;
     private final NodeProof proof;
 
     /** @param topology the current topology; null until the node knows it */
@@ -40,7 +40,7 @@ public final class Guard {
         this.clock = clock;
         this.pages = new WebPages(config.http());
         this.authenticator = new Authenticator(control, clock);
-        this.members = new Members(config.node().id(), topology, control.handovers());
+        this.members = new MemberAuthorization(config.node().id(), topology, control.handovers());
         this.proof = new NodeProof(control, config.tls().nodeCommonName(), topology);
     }
 

@@ -2,8 +2,8 @@ package io.kvorum.http.server;
 
 import io.kvorum.port.Scheduler;
 import io.kvorum.tls.Certificates;
-import io.kvorum.tls.Credentials;
 import io.kvorum.tls.HandshakeFailures;
+import io.kvorum.tls.NodeCredentials;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -34,7 +34,7 @@ final class Handshake extends ChannelDuplexHandler {
 
     private final TlsPort port;
     private final InetAddress from;
-    private final Supplier<Credentials> credentials;
+    private final Supplier<NodeCredentials> credentials;
     private final Scheduler scheduler;
     /** The bytes that have arrived and wait for their turn. */
     private final Queue<ByteBuf> unread = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class Handshake extends ChannelDuplexHandler {
     private boolean ended;
     private boolean admitted;
 
-    Handshake(TlsPort port, InetAddress from, Supplier<Credentials> credentials, Scheduler scheduler) {
+    Handshake(TlsPort port, InetAddress from, Supplier<NodeCredentials> credentials, Scheduler scheduler) {
         this.port = port;
         this.from = from;
         this.credentials = credentials;

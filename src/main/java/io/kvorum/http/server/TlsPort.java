@@ -1,7 +1,7 @@
 package io.kvorum.http.server;
 
 import io.kvorum.port.Scheduler;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
@@ -40,7 +40,7 @@ public final class TlsPort {
         CROWDED
     }
 
-    private final Supplier<Credentials> credentials;
+    private final Supplier<NodeCredentials> credentials;
     private final Scheduler scheduler;
     private final Handshakes handshakes;
     private final BiConsumer<String, String> trail;
@@ -52,7 +52,7 @@ public final class TlsPort {
      * @param trail receives the address and the reason of each refusal
      */
     public TlsPort(
-            Supplier<Credentials> credentials,
+            Supplier<NodeCredentials> credentials,
             ServerLoad load,
             Context context,
             Scheduler scheduler,

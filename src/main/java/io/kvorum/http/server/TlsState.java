@@ -3,7 +3,7 @@ package io.kvorum.http.server;
 import io.kvorum.access.Certified;
 import io.kvorum.runtime.VertxNetty;
 import io.kvorum.tls.Certificates;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
@@ -18,12 +18,12 @@ public final class TlsState {
     private static final AttributeKey<TlsState> KEY = AttributeKey.valueOf(TlsState.class.getName());
 
     private final List<X509Certificate> chain;
-    private final Supplier<Credentials> credentials;
-    private Credentials judgedBy;
+    private final Supplier<NodeCredentials> credentials;
+    private NodeCredentials judgedBy;
     private Certified certified;
 
     /** @param chain the certificate chain that the caller presented */
-    TlsState(List<X509Certificate> chain, Supplier<Credentials> credentials) {
+    TlsState(List<X509Certificate> chain, Supplier<NodeCredentials> credentials) {
         this.chain = chain;
         this.credentials = credentials;
     }
@@ -42,7 +42,7 @@ public final class TlsState {
      * The identity in the caller's certificate; null if there is no certificate, or as soon as its CA has been removed.
      */
     public Certified certified() {
-        Credentials inForce = credentials.get();
+        NodeCredentials inForce = credentials.get();
         if (inForce != judgedBy) {
             certified = inForce.certified(chain);
             judgedBy = inForce;

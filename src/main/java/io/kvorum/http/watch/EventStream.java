@@ -2,7 +2,7 @@ package io.kvorum.http.watch;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.gateway.Watch;
+import io.kvorum.gateway.ServedWatch;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.WatchEvent;
@@ -32,7 +32,7 @@ final class EventStream implements UnsentEvents.Reader {
     private static final long LAST_EVENTS_MILLIS = 1_000;
 
     private final Exchange exchange;
-    private final Watch watch;
+    private final ServedWatch watch;
     private final UnsentEvents unsent;
     private final Queue<byte[]> events = new ArrayDeque<>();
     /** The number of bytes of the first queued event that have been sent. */
@@ -40,7 +40,7 @@ final class EventStream implements UnsentEvents.Reader {
 
     private boolean last;
 
-    EventStream(Exchange exchange, Watch watch, UnsentEvents unsent, Scheduler scheduler) {
+    EventStream(Exchange exchange, ServedWatch watch, UnsentEvents unsent, Scheduler scheduler) {
         this.exchange = exchange;
         this.watch = watch;
         this.unsent = unsent;
@@ -77,7 +77,7 @@ final class EventStream implements UnsentEvents.Reader {
         events.addAll(encoded);
         if (pulled.last()) {
             last = true;
-            exchange.endsWith(Watch.failureOrNull(pulled));
+            exchange.endsWith(ServedWatch.failureOrNull(pulled));
         }
     }
 

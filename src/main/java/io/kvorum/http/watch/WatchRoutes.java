@@ -1,7 +1,7 @@
 package io.kvorum.http.watch;
 
 import io.kvorum.failure.KvorumException;
-import io.kvorum.gateway.Watch;
+import io.kvorum.gateway.ServedWatch;
 import io.kvorum.gateway.WatchGateway;
 import io.kvorum.http.exchange.Accept;
 import io.kvorum.http.exchange.Answer;
@@ -82,7 +82,7 @@ public final class WatchRoutes {
         if (lastId != null && !lastId.isEmpty()) {
             options = options.with(RequestFields.SINCE, lastId);
         }
-        Watch watch = watches.open(exchange::reauthenticated, key, options);
+        ServedWatch watch = watches.open(exchange::reauthenticated, key, options);
         exchange.beginFollowing();
         EventStream stream = new EventStream(exchange, watch, unsent, scheduler);
         return watch.started().map(started -> {

@@ -1,8 +1,8 @@
 package io.kvorum.node.coordinator;
 
 import io.kvorum.peer.PeerReplicas;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
@@ -72,7 +72,7 @@ public final class ClusterReplicas implements Replicas {
     }
 
     @Override
-    public Future<HeldKeys> keys(String node, KeysRequest request, long deadlineNanos) {
+    public Future<KeysResponse> keys(String node, KeysRequest request, long deadlineNanos) {
         return node.equals(self) ? storage.keys(request, deadlineNanos) : peers.keys(node, request, deadlineNanos);
     }
 

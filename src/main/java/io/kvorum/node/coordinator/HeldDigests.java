@@ -2,8 +2,8 @@ package io.kvorum.node.coordinator;
 
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.repair.BucketDigests;
 import io.vertx.core.Future;
 
 /**

@@ -4,7 +4,7 @@ import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;

@@ -11,16 +11,16 @@ import io.kvorum.paxos.PaxosMessage.PrepareAndAccept;
 import io.kvorum.paxos.Vote;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.purge.PurgeRequest;
 import io.kvorum.replication.purge.PurgeStorage;
 import io.kvorum.replication.purge.ReservedPurgeRequest;
 import io.kvorum.replication.quarantine.OldFiles;
-import io.kvorum.replication.repair.BucketDigests;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.walk.RecordWalk;
@@ -34,8 +34,8 @@ import io.kvorum.ring.KeyRanges;
 import io.kvorum.storage.engine.Appended;
 import io.kvorum.storage.metadata.PurgeHorizon;
 import io.kvorum.storage.table.Expired;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Dot;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
@@ -281,7 +281,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     /** Lists this node's keys. Fails while the node may not serve reads of any key. */
-    Future<HeldKeys> keys(KeysRequest request, long deadlineNanos) {
+    Future<KeysResponse> keys(KeysRequest request, long deadlineNanos) {
         // Read the held ranges before listing the keys. Ranges that arrive meanwhile do not make this claim false.
         ReadGate.Held held;
         try {
@@ -291,14 +291,14 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         }
         return bus.ask(new StorageMessages.ListKeys(request), remaining(deadlineNanos))
                 .compose(page -> recordsOf(page, request, deadlineNanos)
-                        .map(records -> new HeldKeys(page, held.among(), held.ranges(), records)));
+                        .map(records -> new KeysResponse(page, held.among(), held.ranges(), records)));
     }
 
     /**
      * Fetches the records of a page in one message, while peers are still listing their keys. The list's coordinator
      * fetches any missing records one by one.
      */
-    private Future<Map<String, Record>> recordsOf(KeyPage page, KeysRequest request, long deadlineNanos) {
+    private Future<Map<String, Record>> recordsOf(ListedPage page, KeysRequest request, long deadlineNanos) {
         List<String> wanted = request.withRecords() ? wanted(page, request) : List.of();
         if (wanted.isEmpty()) {
             return Future.succeededFuture(Map.of());
@@ -316,7 +316,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
                 .otherwise(Map.of());
     }
 
-    private List<String> wanted(KeyPage page, KeysRequest request) {
+    private List<String> wanted(ListedPage page, KeysRequest request) {
         KnownVersions known = request.known();
         List<String> wanted = new ArrayList<>();
         long room = request.maxBytes();

@@ -4,7 +4,7 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.replication.Coordinator;
-import io.kvorum.replication.HeldKeys;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.ReplicaObserver;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.members.ClockMonitor;
@@ -164,7 +164,7 @@ final class RequestService {
     }
 
     /** Lists this node's own keys for the coordinator of a list. */
-    Future<HeldKeys> listHeld(CoordinatorMessages.ListHeld list) {
+    Future<KeysResponse> listHeld(CoordinatorMessages.ListHeld list) {
         return clocks.onceCompared(() -> {
             clocks.requireTime();
             return storage.keys(list.request(), list.deadlineNanos());

@@ -2,7 +2,7 @@ package io.kvorum.node.coordinator;
 
 import io.kvorum.bus.HandlerTable;
 import io.kvorum.bus.StatusMessages.ReportTask;
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.port.Clock;
 import io.kvorum.replication.task.ReportedTasks;
 import io.kvorum.replication.task.RunningTasks;

@@ -3,8 +3,8 @@ package io.kvorum.node.coordinator;
 import io.kvorum.cluster.Member;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
-import io.kvorum.replication.repair.BucketDigests;
-import io.kvorum.replication.repair.DigestSource;
+import io.kvorum.replication.digest.BucketDigests;
+import io.kvorum.replication.digest.DigestSource;
 import io.kvorum.ring.Buckets;
 import io.vertx.core.Future;
 

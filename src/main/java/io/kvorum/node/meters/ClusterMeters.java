@@ -4,7 +4,7 @@ import io.kvorum.cluster.ClusterClock;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.NodeConfig;
 import io.kvorum.peer.Peers;
 import io.kvorum.replication.TopologyListener;

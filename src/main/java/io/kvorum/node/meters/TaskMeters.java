@@ -1,6 +1,6 @@
 package io.kvorum.node.meters;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.replication.task.TaskKind;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

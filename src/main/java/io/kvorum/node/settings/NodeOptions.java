@@ -27,7 +27,7 @@ import io.kvorum.runtime.MachineMemory;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.table.MemorySettings;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.kvorum.tls.PeerEngines;
 import io.kvorum.version.Build;
 import io.kvorum.version.ConflictPolicy;
@@ -321,7 +321,7 @@ public final class NodeOptions {
     public static HttpWire wire(
             Vertx vertx,
             KvorumConfig config,
-            Supplier<Credentials> credentials,
+            Supplier<NodeCredentials> credentials,
             Names names,
             Clock clock,
             Scheduler scheduler) {
@@ -342,7 +342,7 @@ public final class NodeOptions {
     }
 
     private static HttpClient httpClient(
-            Vertx vertx, KvorumConfig config, Supplier<Credentials> credentials, int connectionsPerPeer) {
+            Vertx vertx, KvorumConfig config, Supplier<NodeCredentials> credentials, int connectionsPerPeer) {
         HttpClientOptions options = new HttpClientOptions()
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)

@@ -4,7 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.RangeKeys;
 import io.kvorum.storage.table.Selection;

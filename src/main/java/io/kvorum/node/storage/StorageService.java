@@ -26,7 +26,7 @@ import io.kvorum.storage.engine.WriteProgress;
 import io.kvorum.storage.quota.Quota;
 import io.kvorum.storage.quota.Quotas;
 import io.kvorum.storage.space.Ballast;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.table.StoredRecord;
@@ -335,8 +335,8 @@ public final class StorageService {
         return new StorageMessages.Slice(lines, digests, cursor, lines.size());
     }
 
-    private Future<KeyPage> list(KeysRequest asked) {
-        Promise<Optional<KeyPage>> read = Promise.promise();
+    private Future<ListedPage> list(KeysRequest asked) {
+        Promise<Optional<ListedPage>> read = Promise.promise();
         prefetcher.list(
                 asked.prefix(),
                 asked.directory(),
@@ -348,7 +348,7 @@ public final class StorageService {
         return read.future().compose(page -> inTurn(page.isPresent() ? page::get : listing(asked)));
     }
 
-    private Supplier<KeyPage> listing(KeysRequest asked) {
+    private Supplier<ListedPage> listing(KeysRequest asked) {
         return store.list(
                 asked.prefix(),
                 asked.directory(),
@@ -358,8 +358,8 @@ public final class StorageService {
                 engine.nowMillis());
     }
 
-    private Future<KeyPage> inTurn(Supplier<KeyPage> list) {
-        Promise<KeyPage> listed = Promise.promise();
+    private Future<ListedPage> inTurn(Supplier<ListedPage> list) {
+        Promise<ListedPage> listed = Promise.promise();
         engine.lists().run(list, listed::complete);
         return listed.future();
     }

@@ -82,7 +82,7 @@ public record Explanation(
 
     /** A short, human-readable summary. */
     public String summary() {
-        return Summary.of(this);
+        return ExplanationText.of(this);
     }
 
     List<Replica> in(State state) {

@@ -1,7 +1,7 @@
 package io.kvorum.replication.moves;
 
-import io.kvorum.cluster.NodeStatus;
 import io.kvorum.cluster.Topology;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.moves.MovePlan.NodePlan;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.kvorum.replication.moves;
 import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Move;
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;

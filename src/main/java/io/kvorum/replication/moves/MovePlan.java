@@ -1,7 +1,7 @@
 package io.kvorum.replication.moves;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;

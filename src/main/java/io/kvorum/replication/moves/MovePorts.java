@@ -1,7 +1,7 @@
 package io.kvorum.replication.moves;
 
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.purge.BulkRemoval;
 import io.kvorum.replication.walk.RecordWalk;

@@ -6,7 +6,7 @@ import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.Record;

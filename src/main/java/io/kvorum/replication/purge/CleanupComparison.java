@@ -2,7 +2,7 @@ package io.kvorum.replication.purge;
 
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.vertx.core.Future;

@@ -6,7 +6,7 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
-import io.kvorum.replication.repair.OccupiedRanges;
+import io.kvorum.replication.digest.OccupiedRanges;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.KeyRanges;

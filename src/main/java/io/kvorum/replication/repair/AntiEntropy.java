@@ -5,6 +5,7 @@ import io.kvorum.port.Scheduler;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.TopologyListener;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;

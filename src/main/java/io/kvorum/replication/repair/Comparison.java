@@ -8,6 +8,7 @@ import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.KeyRanges;

@@ -1,7 +1,7 @@
 package io.kvorum.replication.status;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.text.NodeNames;
 import java.util.ArrayList;
 import java.util.Comparator;

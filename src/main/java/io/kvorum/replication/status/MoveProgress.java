@@ -1,6 +1,6 @@
 package io.kvorum.replication.status;
 
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.MoveStatus;
 import io.kvorum.ring.RingMembers;

@@ -1,8 +1,8 @@
 package io.kvorum.replication.status;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.OldFilesStatus;
-import io.kvorum.cluster.QuotaStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.OldFilesStatus;
+import io.kvorum.cluster.status.QuotaStatus;
 import io.kvorum.text.ListFormat;
 import io.kvorum.text.NodeNames;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.kvorum.replication.task;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.port.Clock;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.kvorum.replication.task;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import java.util.concurrent.TimeUnit;
 
 /**

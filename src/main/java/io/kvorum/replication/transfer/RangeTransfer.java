@@ -11,7 +11,7 @@ import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.KeyRanges;

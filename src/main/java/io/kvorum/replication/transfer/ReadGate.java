@@ -44,7 +44,7 @@ public final class ReadGate {
     /**
      * The keys that this node serves.
      *
-     * @param among see {@link io.kvorum.replication.HeldKeys}
+     * @param among see {@link io.kvorum.replication.KeysResponse}
      * @param ranges null if the node holds all that it should
      * @param generation increases whenever the node may have begun to serve more keys than before
      */

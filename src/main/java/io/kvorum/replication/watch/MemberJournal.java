@@ -21,8 +21,8 @@ import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.journal.KeyFilter;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.StoredRecord;
 import io.kvorum.version.Record;
 import io.kvorum.version.RecordDigest;
@@ -165,7 +165,7 @@ public final class MemberJournal {
         return new Polled(notices, journal.position(), page.next(), page.droppedUpTo());
     }
 
-    private Future<KeyPage> list(String prefix, String afterOrNull, long nowMillis) {
+    private Future<ListedPage> list(String prefix, String afterOrNull, long nowMillis) {
         Promise<Void> prefetched = Promise.promise();
         engine.store()
                 .prefetcher()
@@ -173,8 +173,8 @@ public final class MemberJournal {
         return prefetched.future().compose(warm -> page(prefix, afterOrNull, nowMillis));
     }
 
-    private Future<KeyPage> page(String prefix, String afterOrNull, long nowMillis) {
-        Promise<KeyPage> listed = Promise.promise();
+    private Future<ListedPage> page(String prefix, String afterOrNull, long nowMillis) {
+        Promise<ListedPage> listed = Promise.promise();
         engine.lists()
                 .run(
                         engine.store().list(prefix, null, afterOrNull, PAGE_KEYS, PAGE_BYTES, nowMillis),
@@ -182,7 +182,7 @@ public final class MemberJournal {
         return listed.future();
     }
 
-    private Swept swept(KeyPage page, Sweep sweep) {
+    private Swept swept(ListedPage page, Sweep sweep) {
         List<Notice> notices = page.keys().stream()
                 .map(listed -> new Notice(listed.key(), engine.store().fingerprint(listed.key(), sweep.nowMillis())))
                 .toList();

@@ -12,7 +12,7 @@ import io.kvorum.ring.Buckets;
 import io.kvorum.storage.journal.Fingerprint;
 import io.kvorum.storage.journal.Journal;
 import io.kvorum.storage.table.Expired;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.Packed;
 import io.kvorum.storage.table.Packer;
 import io.kvorum.storage.table.Prefetcher;
@@ -279,10 +279,10 @@ public final class DiskStore implements Store {
     }
 
     @Override
-    public Supplier<KeyPage> list(
+    public Supplier<ListedPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
         Listing listing = new Listing(directoryOrNull, maxKeys, maxBytes, nowMillis, this::hashOfDots);
-        KeyPage page = call(() -> listing.read(table, prefix, afterOrNull));
+        ListedPage page = call(() -> listing.read(table, prefix, afterOrNull));
         return () -> page;
     }
 

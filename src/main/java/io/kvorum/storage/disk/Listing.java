@@ -2,8 +2,8 @@ package io.kvorum.storage.disk;
 
 import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Record;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class Listing {
         this.nowMillis = nowMillis;
     }
 
-    KeyPage read(Table table, String prefix, String afterOrNull) throws IOException {
+    ListedPage read(Table table, String prefix, String afterOrNull) throws IOException {
         byte[] from = Rows.live(prefix);
         byte[] to = Rows.end(from);
         if (afterOrNull != null) {
@@ -61,7 +61,7 @@ final class Listing {
             }
             from = skipTo != null ? skipTo : next;
         }
-        return new KeyPage(found, from == null ? null : upTo);
+        return new ListedPage(found, from == null ? null : upTo);
     }
 
     private byte[] endOfSubdirectory(String key) {

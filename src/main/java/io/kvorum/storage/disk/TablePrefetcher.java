@@ -4,7 +4,7 @@ import io.kvorum.port.Background;
 import io.kvorum.port.Table;
 import io.kvorum.request.Directory;
 import io.kvorum.storage.table.Expired;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.Packer;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.version.Record;
@@ -174,7 +174,7 @@ final class TablePrefetcher implements Prefetcher {
             int maxKeys,
             long maxBytes,
             long nowMillis,
-            Consumer<Optional<KeyPage>> then) {
+            Consumer<Optional<ListedPage>> then) {
         handOver(
                 () -> new Listing(directoryOrNull, maxKeys, maxBytes, nowMillis, new Packer()::hashOfDots)
                         .read(table, prefix, afterOrNull),

@@ -3,7 +3,7 @@ package io.kvorum.storage.engine;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class Lists {
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
-    private record Waiting(Supplier<KeyPage> list, Consumer<KeyPage> done) {}
+    private record Waiting(Supplier<ListedPage> list, Consumer<ListedPage> done) {}
 
     Lists(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -42,7 +42,7 @@ public final class Lists {
      * @param list a listing from {@code Store.list}, which returns null until it is done
      * @throws KvorumException OVERLOADED if too many listings are waiting
      */
-    public void run(Supplier<KeyPage> list, Consumer<KeyPage> done) {
+    public void run(Supplier<ListedPage> list, Consumer<ListedPage> done) {
         if (waiting.size() == MAX_WAITING) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,
@@ -58,11 +58,11 @@ public final class Lists {
         List<Runnable> answers = new ArrayList<>(1);
         int keys = 0;
         while (keys < STEP_KEYS && !waiting.isEmpty()) {
-            KeyPage page = waiting.peek().list().get();
+            ListedPage page = waiting.peek().list().get();
             if (page == null) {
                 break;
             }
-            Consumer<KeyPage> done = waiting.remove().done();
+            Consumer<ListedPage> done = waiting.remove().done();
             answers.add(() -> done.accept(page));
             keys += LIST_KEYS + page.keys().size();
         }

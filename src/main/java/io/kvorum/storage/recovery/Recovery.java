@@ -19,7 +19,7 @@ import io.kvorum.storage.metadata.LossMark;
 import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.metadata.PurgeFiles;
 import io.kvorum.storage.metadata.PurgeHorizon;
-import io.kvorum.storage.snapshot.OldFiles;
+import io.kvorum.storage.snapshot.ObsoleteFiles;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.snapshot.SnapshotReader;
 import io.kvorum.storage.snapshot.SnapshotWriter;
@@ -538,7 +538,7 @@ public final class Recovery {
             }
             long segment = writer.rotate();
             new SnapshotContent(store).writeAtOnce(disk, settings, writer.level(), segment, writer.lastCommit());
-            OldFiles.deleteSegmentsBefore(disk, segment, notices::add);
+            ObsoleteFiles.deleteSegmentsBefore(disk, segment, notices::add);
             if (store.size() > 0) {
                 notices.add("storage.engine has changed: all " + store.size() + " records are now kept "
                         + (store instanceof DiskStore ? "on disk" : "in memory"));
@@ -574,7 +574,7 @@ public final class Recovery {
         SegmentWriter writer =
                 lastScanned == null ? repair.create(1, lastCommit) : repair.repair(lastScanned, lastCommit, clean);
         notices.addAll(repair.notices());
-        OldFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
+        ObsoleteFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
         return writer;
     }
 

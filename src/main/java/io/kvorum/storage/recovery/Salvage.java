@@ -5,7 +5,7 @@ import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.metadata.Durable;
-import io.kvorum.storage.snapshot.OldFiles;
+import io.kvorum.storage.snapshot.ObsoleteFiles;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.table.Store;
 import io.kvorum.storage.wal.SegmentWriter;
@@ -78,7 +78,7 @@ final class Salvage {
         long segment = lastSegment + 1;
         SegmentWriter log = SegmentWriter.create(disk, clock, settings, level, segment, lastCommit);
         new SnapshotContent(store).writeAtOnce(disk, settings, level, segment, lastCommit);
-        OldFiles.deleteSegmentsBefore(disk, segment, notices);
+        ObsoleteFiles.deleteSegmentsBefore(disk, segment, notices);
         return log;
     }
 

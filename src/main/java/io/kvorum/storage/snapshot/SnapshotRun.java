@@ -165,7 +165,7 @@ public final class SnapshotRun {
 
     private void published(DiskFile before) {
         SnapshotResult result = new SnapshotResult(false, writer.records(), writer.bytes(), commit);
-        new OldFiles(disk, paced, firstSegment, notices).release(before, () -> succeeded(result));
+        new ObsoleteFiles(disk, paced, firstSegment, notices).release(before, () -> succeeded(result));
     }
 
     private void abandon(Throwable cause) {

@@ -94,7 +94,7 @@ final class KeyList {
     }
 
     /** Starts a list request; see {@link Store#list}. */
-    Supplier<KeyPage> list(
+    Supplier<ListedPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
         return new Listing(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
     }
@@ -124,7 +124,7 @@ final class KeyList {
     }
 
     /** One list request, which returns null until its page is ready. */
-    private final class Listing implements Supplier<KeyPage> {
+    private final class Listing implements Supplier<ListedPage> {
         private final byte[] prefix;
         private final Directory directory;
         private final int maxKeys;
@@ -159,7 +159,7 @@ final class KeyList {
         }
 
         @Override
-        public KeyPage get() {
+        public ListedPage get() {
             if (index != null) {
                 return page(indexed());
             }
@@ -210,7 +210,7 @@ final class KeyList {
             };
         }
 
-        private KeyPage page(Supplier<byte[]> first) {
+        private ListedPage page(Supplier<byte[]> first) {
             List<ListedKey> listed = new ArrayList<>();
             long bytes = 0;
             byte[] last = null;
@@ -219,7 +219,7 @@ final class KeyList {
             for (byte[] key = keys.get(); key != null; key = keys.get()) {
                 boolean isFull = listed.size() == maxKeys || looked >= MAX_LOOKED_AT;
                 if (isFull || (!listed.isEmpty() && bytes + key.length > maxBytes)) {
-                    return new KeyPage(listed, new String(last, StandardCharsets.UTF_8));
+                    return new ListedPage(listed, new String(last, StandardCharsets.UTF_8));
                 }
                 // A search cannot seek, so it also returns the keys of subdirectories that were skipped.
                 Packed record = isBehind(key) ? table.get(key) : null;
@@ -235,7 +235,7 @@ final class KeyList {
                 last = key;
                 looked++;
             }
-            return new KeyPage(listed, null);
+            return new ListedPage(listed, null);
         }
     }
 

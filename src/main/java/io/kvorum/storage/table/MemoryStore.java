@@ -316,16 +316,16 @@ public final class MemoryStore implements Store, RecordMemory {
     }
 
     /** Lists keys without grouping them into directories. */
-    public Supplier<KeyPage> list(String prefix, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
+    public Supplier<ListedPage> list(String prefix, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
         return list(prefix, null, afterOrNull, maxKeys, maxBytes, nowMillis);
     }
 
     @Override
-    public Supplier<KeyPage> list(
+    public Supplier<ListedPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis) {
-        Supplier<KeyPage> list = keys.list(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
+        Supplier<ListedPage> list = keys.list(prefix, directoryOrNull, afterOrNull, maxKeys, maxBytes, nowMillis);
         return () -> {
-            KeyPage page = list.get();
+            ListedPage page = list.get();
             reckon();
             return page;
         };

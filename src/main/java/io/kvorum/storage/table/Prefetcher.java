@@ -45,7 +45,7 @@ public interface Prefetcher {
             int maxKeys,
             long maxBytes,
             long nowMillis,
-            Consumer<Optional<KeyPage>> then) {
+            Consumer<Optional<ListedPage>> then) {
         then.accept(Optional.empty());
     }
 

@@ -87,7 +87,7 @@ public interface Store {
      * @param nowMillis values that have expired by this time are omitted
      * @return a supplier to call until it returns the page. Each call that returns null has done part of the work
      */
-    Supplier<KeyPage> list(
+    Supplier<ListedPage> list(
             String prefix, Directory directoryOrNull, String afterOrNull, int maxKeys, long maxBytes, long nowMillis);
 
     /**

@@ -3,10 +3,10 @@ package io.kvorum.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.cli.transfer.BackupDigest;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Pace;
+import io.kvorum.cli.backupfile.BackupDigest;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.entry.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

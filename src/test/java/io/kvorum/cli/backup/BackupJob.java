@@ -1,15 +1,15 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.cli.transfer.BackupDigest;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupPages;
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.BackupRun;
-import io.kvorum.cli.transfer.Cluster;
-import io.kvorum.cli.transfer.Item;
-import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Predecessor;
-import io.kvorum.cli.transfer.Report;
+import io.kvorum.cli.backupfile.BackupDigest;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.backupfile.Predecessor;
+import io.kvorum.cli.bulk.BackupPages;
+import io.kvorum.cli.bulk.BackupRun;
+import io.kvorum.cli.bulk.Cluster;
+import io.kvorum.cli.bulk.Report;
+import io.kvorum.cli.entry.Item;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;

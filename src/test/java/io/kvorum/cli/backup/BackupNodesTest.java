@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cli.CliTest;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.BackupPages;
 import io.kvorum.cli.command.ClusterCalls;
-import io.kvorum.cli.command.Session;
-import io.kvorum.cli.transfer.BackupPages;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
@@ -57,7 +57,7 @@ class BackupNodesTest extends CliTest {
     @Test
     void only_changes_are_read_and_a_backup_outlasts_restarts_of_either_side() throws IOException {
         try (TestNodes nodes = new TestNodes(data);
-                Session session = new Session()) {
+                CommandSession session = new CommandSession()) {
             nodes.with("storage.engine=disk").start(3);
             load(nodes, 500);
             ClusterCalls cluster = new ClusterCalls(

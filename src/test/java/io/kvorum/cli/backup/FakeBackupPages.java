@@ -1,7 +1,7 @@
 package io.kvorum.cli.backup;
 
-import io.kvorum.cli.transfer.BackupPages;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.BackupPages;
 import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.KnownVersions;
 import io.kvorum.request.ListAnswer;

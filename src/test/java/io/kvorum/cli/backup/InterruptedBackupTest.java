@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Predecessor;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.backupfile.Predecessor;
 import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;

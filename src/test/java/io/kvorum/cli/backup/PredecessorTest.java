@@ -5,8 +5,8 @@ import static io.kvorum.cli.backup.FakeBackupPages.key;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.Origin;
 import io.kvorum.json.fast.Checksum;
 import java.io.IOException;
 import java.io.InputStream;

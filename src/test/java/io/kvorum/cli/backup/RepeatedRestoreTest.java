@@ -3,9 +3,9 @@ package io.kvorum.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupWriter;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupWriter;
+import io.kvorum.cli.backupfile.Origin;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.RawHttp;
 import io.kvorum.testing.TestNodes;

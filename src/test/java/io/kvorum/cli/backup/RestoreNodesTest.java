@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cli.CliTest;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.BackupWriter;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.Cluster;
+import io.kvorum.cli.bulk.ImportRun.Mode;
+import io.kvorum.cli.bulk.Report;
+import io.kvorum.cli.bulk.RestoreRun;
+import io.kvorum.cli.bulk.RestoredEntries;
 import io.kvorum.cli.command.ClusterCalls;
-import io.kvorum.cli.command.Session;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.BackupWriter;
-import io.kvorum.cli.transfer.Cluster;
-import io.kvorum.cli.transfer.ImportRun.Mode;
-import io.kvorum.cli.transfer.Origin;
-import io.kvorum.cli.transfer.Pace;
-import io.kvorum.cli.transfer.Report;
-import io.kvorum.cli.transfer.RestoreRun;
-import io.kvorum.cli.transfer.RestoredEntries;
+import io.kvorum.cli.command.CommandSession;
+import io.kvorum.cli.entry.Pace;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.ManualClock;
@@ -92,7 +92,7 @@ class RestoreNodesTest extends CliTest {
                 .toList();
     }
 
-    private ClusterCalls calls(Session session) {
+    private ClusterCalls calls(CommandSession session) {
         return new ClusterCalls(
                 session, KvClientOptions.of(nodes.address("node1")).timeout(PATIENCE));
     }
@@ -146,7 +146,7 @@ class RestoreNodesTest extends CliTest {
     void a_restore_outlasts_a_restart_of_the_nodes_and_resumes_after_its_own(String conflicts) throws IOException {
         nodes.with("conflicts=" + conflicts).start(3);
         save(entries(1_500));
-        try (Session session = new Session();
+        try (CommandSession session = new CommandSession();
                 BackupReader reader = new BackupReader(Files.newInputStream(Path.of(backup)))) {
             ClusterCalls real = calls(session);
             RestoreRun run = new RestoreRun(new Interrupted(real), real::destination, Report.IGNORED);

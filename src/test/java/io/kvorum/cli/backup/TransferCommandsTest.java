@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.CliTest.Outcome;
 import io.kvorum.cli.Main;
+import io.kvorum.cli.backupfile.BackupHeader;
+import io.kvorum.cli.backupfile.BackupReader;
+import io.kvorum.cli.backupfile.BackupWriter;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.Cluster;
+import io.kvorum.cli.bulk.ImportRun;
+import io.kvorum.cli.bulk.ImportRun.Mode;
 import io.kvorum.cli.command.ClusterCalls;
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.Progress;
-import io.kvorum.cli.transfer.BackupHeader;
-import io.kvorum.cli.transfer.BackupReader;
-import io.kvorum.cli.transfer.BackupWriter;
-import io.kvorum.cli.transfer.Cluster;
-import io.kvorum.cli.transfer.ImportRun;
-import io.kvorum.cli.transfer.ImportRun.Mode;
-import io.kvorum.cli.transfer.Origin;
 import io.kvorum.client.KeyStream;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
@@ -537,7 +537,7 @@ class TransferCommandsTest {
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
                 Map.of());
-        try (Session session = new Session();
+        try (CommandSession session = new CommandSession();
                 Progress progress = new Progress(silent, keys -> 0, "");
                 BackupReader reader = new BackupReader(Files.newInputStream(backup))) {
             Cluster real = new ClusterCalls(session, KvClientOptions.of(nodes.url("node2", "")));

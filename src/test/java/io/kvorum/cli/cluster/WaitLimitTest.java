@@ -2,7 +2,7 @@ package io.kvorum.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.testing.ManualClock;
 import io.vertx.core.json.JsonArray;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class WaitLimitTest {
     private final ManualClock clock = new ManualClock();
-    private final Session session = new Session();
+    private final CommandSession session = new CommandSession();
 
     @AfterEach
     void close() {

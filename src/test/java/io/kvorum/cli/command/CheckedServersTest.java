@@ -26,7 +26,7 @@ class CheckedServersTest extends CliTest {
     private static final String RANGES = "GET /cluster/ranges";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final Session session = new Session();
+    private final CommandSession session = new CommandSession();
     private FakeHttpNode other;
 
     @BeforeEach

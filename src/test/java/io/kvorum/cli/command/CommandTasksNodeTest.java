@@ -86,7 +86,7 @@ class CommandTasksNodeTest {
     @Test
     void command_is_shown_until_its_session_ends() {
         KvClientOptions options = KvClientOptions.of(url("")).token(reader.substring("Bearer ".length()));
-        try (Session session = new Session()) {
+        try (CommandSession session = new CommandSession()) {
             Task task = new ClusterCalls(session, options).begin(TaskKind.BACKUP);
             session.await(task.advanced(0.5, 1_000));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.cli.CliTest;
-import io.kvorum.cli.command.Session;
+import io.kvorum.cli.command.CommandSession;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.UnavailableException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class KeyCountTest extends CliTest {
     private long countThatFailsAfter(long millis) {
         ManualClock clock = new ManualClock();
-        try (Session session = new Session()) {
+        try (CommandSession session = new CommandSession()) {
             KvClient real = KvClient.http(session.vertx(), KvClientOptions.of(node.endpoint()));
             KvClient client = (KvClient) Proxy.newProxyInstance(
                     KvClient.class.getClassLoader(), new Class<?>[] {KvClient.class}, (proxy, method, args) -> {

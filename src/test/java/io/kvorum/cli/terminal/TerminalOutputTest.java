@@ -39,7 +39,7 @@ class TerminalOutputTest {
 
     @Test
     void a_cell_of_a_table_cannot_begin_a_row_of_its_own() {
-        assertThat(new Table("ID", "STATE").row("a\nb\u001b", "up").takeLines())
+        assertThat(new TextTable("ID", "STATE").row("a\nb\u001b", "up").takeLines())
                 .containsExactly("ID          STATE", "a\\nb\\u001b  up");
     }
 }

@@ -5,7 +5,7 @@ import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Names;
-import io.kvorum.runtime.AddressCache;
+import io.kvorum.runtime.dns.AddressCache;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;

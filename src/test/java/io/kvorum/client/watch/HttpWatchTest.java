@@ -88,7 +88,7 @@ class HttpWatchTest {
                 "event: delete\ndata: {\"key\":\"unfinished\"}\n");
         Buffer bytes = Buffer.buffer(text);
         for (int size = 1; size <= bytes.length(); size++) {
-            ServerSentEvents parser = new ServerSentEvents(100);
+            EventStreamParser parser = new EventStreamParser(100);
             List<WatchEvent> events = new ArrayList<>();
             for (int at = 0; at < bytes.length(); at += size) {
                 parser.add(bytes.getBuffer(at, Math.min(bytes.length(), at + size)), events::add);
@@ -151,7 +151,7 @@ class HttpWatchTest {
     @Test
     void silence_is_blamed_on_the_node_or_a_proxy_and_leads_to_the_next_node() {
         HttpTransport transport = new HttpTransport(vertx, both);
-        WatchStream stream = new Watches().open(vertx, HttpWatch.over(transport, Duration.ofMillis(20)), APP);
+        WatchStream stream = new OpenWatches().open(vertx, HttpWatch.over(transport, Duration.ofMillis(20)), APP);
         HeardEvents heard = new HeardEvents(stream);
         first.next().raw("retry: 1000\n\n").awaitHangUp();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages.CancelMove;
 import io.kvorum.bus.CoordinatorMessages.SetLayout;
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.http.ApiFixture;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.LayoutRequest;

@@ -11,7 +11,7 @@ import io.kvorum.testing.TestAuthority;
 import io.kvorum.testing.TestAuthority.Issued;
 import io.kvorum.testing.TlsFiles;
 import io.kvorum.testing.TlsServer;
-import io.kvorum.tls.Credentials;
+import io.kvorum.tls.NodeCredentials;
 import io.netty.handler.ssl.SslProvider;
 import io.vertx.core.Vertx;
 import io.vertx.core.transport.Transport;
@@ -58,7 +58,7 @@ class TlsPortTest {
     }
 
     SslProvider engine() {
-        return Credentials.bestEngine();
+        return NodeCredentials.bestEngine();
     }
 
     @AfterEach

@@ -15,8 +15,8 @@ import io.kvorum.bus.StorageMessages.Write;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.node.coordinator.FrontMessages.AwaitActor;
-import io.kvorum.replication.HeldKeys;
 import io.kvorum.replication.KeysRequest;
+import io.kvorum.replication.KeysResponse;
 import io.kvorum.replication.Minted;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.transfer.ReadGate;
@@ -24,8 +24,8 @@ import io.kvorum.request.ListEntry;
 import io.kvorum.request.ListedValue;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteRequest;
-import io.kvorum.storage.table.KeyPage;
 import io.kvorum.storage.table.ListedKey;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
@@ -160,16 +160,16 @@ class OwnStorageTest {
     void a_page_comes_with_the_records_that_it_has_room_for_in_one_message() {
         Record record = Versions.first("a", "node1@1", 1, "four");
         List<ListedValue> four = ListEntry.of("a", record.versioned(), false).values();
-        KeyPage page = new KeyPage(
+        ListedPage page = new ListedPage(
                 Stream.of("a", "b", "c").map(key -> new ListedKey(key, 1, four)).toList(), null);
 
-        Future<HeldKeys> held = storage.keys(new KeysRequest("", null, 9, 11, null, true, null), 0);
+        Future<KeysResponse> held = storage.keys(new KeysRequest("", null, 9, 11, null, true, null), 0);
         answer(0, page);
         assertThat(((Fetch) asked.get(1)).wanted()).map(Wanted::key).containsExactly("a", "b");
         answer(1, new Fetched(List.of(Found.of(record), Found.PUT_OFF)));
         assertThat(held.result().records()).isEqualTo(Map.of("a", record));
 
-        Future<HeldKeys> keysAlone = storage.keys(new KeysRequest("", null, 9, 11), 0);
+        Future<KeysResponse> keysAlone = storage.keys(new KeysRequest("", null, 9, 11), 0);
         answer(2, page);
         assertThat(keysAlone.result().records()).isEmpty();
     }

@@ -3,7 +3,7 @@ package io.kvorum.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.replication.repair.BucketDigests;
+import io.kvorum.replication.digest.BucketDigests;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;

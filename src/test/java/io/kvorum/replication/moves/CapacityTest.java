@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Applicant.Room;
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.purge.BulkRemoval;

@@ -3,7 +3,7 @@ package io.kvorum.replication.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.Member;
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.purge.BulkRemoval;

@@ -6,10 +6,10 @@ import static io.kvorum.testing.Topologies.ids;
 import static io.kvorum.testing.Topologies.moving;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.StorageStatus;
 import io.kvorum.cluster.Topology;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.StorageStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
 import io.kvorum.ring.RingMembers;

@@ -13,7 +13,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Buckets;

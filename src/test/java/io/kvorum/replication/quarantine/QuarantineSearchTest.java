@@ -2,7 +2,7 @@ package io.kvorum.replication.quarantine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,7 @@ import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;

@@ -2,8 +2,8 @@ package io.kvorum.replication.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.testing.NodeStatuses;
 import java.util.List;
 import java.util.Map;

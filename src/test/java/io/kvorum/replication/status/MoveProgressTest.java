@@ -2,7 +2,7 @@ package io.kvorum.replication.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.NodeStatus;
+import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.moves.MoveStatus;
 import java.util.List;

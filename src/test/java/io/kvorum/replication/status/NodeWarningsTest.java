@@ -2,9 +2,9 @@ package io.kvorum.replication.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.NodeStatus;
-import io.kvorum.cluster.OldFilesStatus;
-import io.kvorum.cluster.QuotaStatus;
+import io.kvorum.cluster.status.NodeStatus;
+import io.kvorum.cluster.status.OldFilesStatus;
+import io.kvorum.cluster.status.QuotaStatus;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

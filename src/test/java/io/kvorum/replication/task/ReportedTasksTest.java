@@ -2,7 +2,7 @@ package io.kvorum.replication.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.testing.ManualClock;
 import org.junit.jupiter.api.Test;
 

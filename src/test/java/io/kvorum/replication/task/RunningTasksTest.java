@@ -3,7 +3,7 @@ package io.kvorum.replication.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.util.List;

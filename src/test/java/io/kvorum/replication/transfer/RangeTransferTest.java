@@ -10,7 +10,7 @@ import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.repair.Differences;
+import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.TransferPage.State;
 import io.kvorum.ring.Placement;

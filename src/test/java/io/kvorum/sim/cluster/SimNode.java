@@ -7,7 +7,7 @@ import io.kvorum.bus.StorageMessages.Fetched;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
 import io.kvorum.cluster.Incarnations;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.state.ConflictSetting;

@@ -10,7 +10,7 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.runtime.SimClock;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.version.Receipts;
 import io.kvorum.version.Record;
 import io.kvorum.version.Versioned;
@@ -73,7 +73,7 @@ public final class PurgeAftermath {
         int listed = 0;
         String after = null;
         do {
-            KeyPage page = await(node.process()
+            ListedPage page = await(node.process()
                     .request(
                             new StorageMessages.ListKeys(new KeysRequest("", after, 1_000, 1 << 20)),
                             SimSettings.TIMEOUT_MILLIS));

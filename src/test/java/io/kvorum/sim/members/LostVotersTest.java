@@ -3,7 +3,7 @@ package io.kvorum.sim.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.replication.paxos.voters.VoterMonitor;
 import io.kvorum.request.ETags;
 import io.kvorum.request.RequestFields;

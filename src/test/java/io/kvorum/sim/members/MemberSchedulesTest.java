@@ -3,7 +3,7 @@ package io.kvorum.sim.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.StorageMessages;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.PaxosMessage.Accept;
 import io.kvorum.paxos.PaxosMessage.Prepare;

@@ -6,7 +6,7 @@ import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.VoterLists;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;

@@ -3,7 +3,7 @@ package io.kvorum.sim.moves;
 import static io.kvorum.sim.moves.MoveClient.WRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.sim.moves.MoveScript.Stage;
 import io.kvorum.storage.EngineType;

@@ -7,7 +7,7 @@ import io.kvorum.check.Registers;
 import io.kvorum.check.Told;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.sim.cluster.LostVotes;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;

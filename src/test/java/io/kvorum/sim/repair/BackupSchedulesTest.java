@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cli.backup.BackupJob;
-import io.kvorum.cli.transfer.BackupPages;
-import io.kvorum.cli.transfer.Origin;
+import io.kvorum.cli.backupfile.Origin;
+import io.kvorum.cli.bulk.BackupPages;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.request.BackupPageJson;

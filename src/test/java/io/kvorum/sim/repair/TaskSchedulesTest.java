@@ -2,7 +2,7 @@ package io.kvorum.sim.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.TaskStatus;
+import io.kvorum.cluster.status.TaskStatus;
 import io.kvorum.node.storage.ScanLimits;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.task.RunningTasks;

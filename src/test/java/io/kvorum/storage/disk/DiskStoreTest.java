@@ -10,7 +10,7 @@ import io.kvorum.ring.RangeKeys;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.Sections;
 import io.kvorum.storage.StorageRig;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.storage.table.MemoryStore;
 import io.kvorum.storage.table.Prefetcher;
 import io.kvorum.storage.table.Selection;
@@ -251,7 +251,7 @@ class DiskStoreTest {
         store.putAll(IntStream.range(0, 1_000)
                 .mapToObj(i -> Versions.ending("k" + i, "a", 5, "v", 9_000))
                 .toList());
-        KeyPage listed = store.list("", null, null, 1_000, 100_000, 9).get();
+        ListedPage listed = store.list("", null, null, 1_000, 100_000, 9).get();
         store.useLevel(Level.PROMISE_FLOOR.number());
         assertThat(store.isUpgrading()).isFalse();
         store.useLevel(Level.RETRYABLE_WRITES.number());

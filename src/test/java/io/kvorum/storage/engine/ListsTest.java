@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
-import io.kvorum.storage.table.KeyPage;
+import io.kvorum.storage.table.ListedPage;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.ManualScheduler;
 import java.util.ArrayList;
@@ -20,11 +20,11 @@ class ListsTest {
     private final List<String> seen = new ArrayList<>();
 
     /** A list that takes so many steps. */
-    private Supplier<KeyPage> list(String name, int steps) {
+    private Supplier<ListedPage> list(String name, int steps) {
         int[] left = {steps};
         return () -> {
             seen.add(name);
-            return --left[0] == 0 ? new KeyPage(List.of(), name) : null;
+            return --left[0] == 0 ? new ListedPage(List.of(), name) : null;
         };
     }
 

@@ -40,16 +40,16 @@ class KeyListTest {
         }
     }
 
-    private static List<String> keys(KeyPage page) {
+    private static List<String> keys(ListedPage page) {
         return page.keys().stream().map(ListedKey::key).toList();
     }
 
-    private static KeyPage page(MemoryStore store, String prefix, String after, int maxKeys, long maxBytes) {
+    private static ListedPage page(MemoryStore store, String prefix, String after, int maxKeys, long maxBytes) {
         return finish(store.list(prefix, after, maxKeys, maxBytes, NOW));
     }
 
-    private static KeyPage finish(Supplier<KeyPage> list) {
-        KeyPage page = list.get();
+    private static ListedPage finish(Supplier<ListedPage> list) {
+        ListedPage page = list.get();
         while (page == null) {
             page = list.get();
         }
@@ -65,7 +65,7 @@ class KeyListTest {
         List<String> keys = new ArrayList<>();
         String cursor = after;
         do {
-            KeyPage page = page(store, prefix, cursor, 1 + random.nextInt(20), random.nextInt(200));
+            ListedPage page = page(store, prefix, cursor, 1 + random.nextInt(20), random.nextInt(200));
             keys.addAll(keys(page));
             cursor = page.upTo();
         } while (cursor != null);
@@ -153,7 +153,7 @@ class KeyListTest {
         putEnding("session9", NOW + 1);
         put("user");
 
-        KeyPage first = page(store, "", null, 1, ALL);
+        ListedPage first = page(store, "", null, 1, ALL);
         assertThat(first.keys()).isEmpty();
         assertThat(first.upTo()).isBetween("session4000", "session4999");
         assertThat(page(store, "", first.upTo(), ALL, ALL).keys())
@@ -161,7 +161,7 @@ class KeyListTest {
                 .containsExactly(NOW + 1, Expiry.NEVER_MILLIS);
     }
 
-    private static KeyPage root(MemoryStore store, String after) {
+    private static ListedPage root(MemoryStore store, String after) {
         return finish(store.list("", new Directory("", "/"), after, ALL, ALL, NOW));
     }
 
@@ -174,7 +174,7 @@ class KeyListTest {
         }
         put("b/z", "d");
 
-        KeyPage page = root(store, null);
+        ListedPage page = root(store, null);
         assertThat(keys(page)).containsExactly("a/10000", "b/z", "c/10000", "d");
         assertThat(page.upTo()).isNull();
         assertThat(keys(root(store, "a/"))).containsExactly("b/z", "c/10000", "d");
@@ -189,7 +189,7 @@ class KeyListTest {
         putEnding("a/1", NOW);
         put("a/2", "b/z");
 
-        KeyPage page = root(store, null);
+        ListedPage page = root(store, null);
         assertThat(keys(page)).containsExactly("a/2");
         assertThat(page.upTo()).isBetween("b/4000", "b/4999");
     }
@@ -202,7 +202,7 @@ class KeyListTest {
         }
         full.put(Versions.first("b", "a", 1, "value"));
 
-        KeyPage page = root(full, null);
+        ListedPage page = root(full, null);
         assertThat(keys(page)).containsExactly("a/10000");
         assertThat(page.upTo()).startsWith("a/");
         assertThat(keys(root(full, page.upTo()))).containsExactly("b");
@@ -249,7 +249,7 @@ class KeyListTest {
         for (int i = 0; i < 30_000; i++) {
             change(store, model, "k" + random.nextInt(30_000), random);
         }
-        Supplier<KeyPage> first = store.list("", null, 1, 1, NOW);
+        Supplier<ListedPage> first = store.list("", null, 1, 1, NOW);
         int steps = 0;
         while (first.get() == null) {
             steps++;

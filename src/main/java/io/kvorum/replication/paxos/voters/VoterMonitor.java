@@ -7,7 +7,7 @@ import io.kvorum.cluster.VoterList;
 import io.kvorum.cluster.VoterLists;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.cluster.VotingRights;
-import io.kvorum.cluster.VotingStatus;
+import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Entropy;

@@ -10,9 +10,9 @@ import java.util.function.UnaryOperator;
 /** Runs each of the {@link Calls} as a stage. */
 final class AsyncClient implements AsyncKvorum {
     private final Calls calls;
-    private final Caller caller;
+    private final CallRunner caller;
 
-    AsyncClient(Calls calls, Caller caller) {
+    AsyncClient(Calls calls, CallRunner caller) {
         this.calls = calls;
         this.caller = caller;
     }

@@ -25,7 +25,7 @@ final class BlockingClient implements Kvorum {
     private final KvClient client;
     private final KvSharedData shared;
     private final Conversion conversion;
-    private final Caller caller;
+    private final CallRunner caller;
     private final Calls calls;
 
     BlockingClient(KvClientOptions options, Quorums quorums, JsonCodec json, CallListener listener, Executor executor) {
@@ -33,7 +33,7 @@ final class BlockingClient implements Kvorum {
         this.client = connection.client();
         this.shared = KvSharedData.create(connection);
         this.conversion = new Conversion(json);
-        this.caller = new Caller(connection, listener, executor);
+        this.caller = new CallRunner(connection, listener, executor);
         this.calls =
                 new Calls(connection, client, RawClient.http(connection.vertx(), options), quorums, conversion, caller);
     }

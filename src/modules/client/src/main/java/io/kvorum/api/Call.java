@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One client call, which {@link Caller} runs either blocking or as a stage.
+ * One client call, which {@link CallRunner} runs either blocking or as a stage.
  *
  * @param name the operation name that is reported to a {@link CallListener}
  * @param isWrite whether something may be applied even after the caller has stopped waiting

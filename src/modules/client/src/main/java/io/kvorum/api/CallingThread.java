@@ -24,7 +24,7 @@ final class CallingThread implements ApplicationThread {
         try {
             return CompletableFuture.completedFuture(blocking.get());
         } catch (io.kvorum.client.UnknownOutcomeException abandoned) {
-            throw Thread.currentThread().isInterrupted() ? Failures.interrupted(false, null) : abandoned;
+            throw Thread.currentThread().isInterrupted() ? ExceptionTranslator.interrupted(false, null) : abandoned;
         }
     }
 

@@ -28,7 +28,7 @@ final class Calls {
     private final Quorums quorums;
     private final KvSharedData shared;
     private final Conversion conversion;
-    private final Caller caller;
+    private final CallRunner caller;
 
     Calls(
             KvConnection connection,
@@ -36,7 +36,7 @@ final class Calls {
             RawClient raw,
             Quorums quorums,
             Conversion conversion,
-            Caller caller) {
+            CallRunner caller) {
         this.client = client;
         this.raw = raw;
         this.connection = connection;
@@ -101,7 +101,7 @@ final class Calls {
                 name,
                 () -> write.get()
                         .map(true)
-                        .recover(failure -> Failures.is(failure, no)
+                        .recover(failure -> ExceptionTranslator.is(failure, no)
                                 ? Future.succeededFuture(false)
                                 : Future.failedFuture(failure)),
                 done -> done);
@@ -186,25 +186,25 @@ final class Calls {
 
     /** Acquiring a lock counts as a read, because a lock that arrives too late for its caller is released. */
     Call<?, FencedLock> lock(String name, LockOptions options) {
-        Supplier<Future<HeldLock>> request =
-                () -> shared.lock(name, options.forLock()).map(lock -> new HeldLock(name, lock, caller));
-        return Call.<HeldLock, FencedLock>read("lock", request, lock -> lock)
+        Supplier<Future<LockAdapter>> request =
+                () -> shared.lock(name, options.forLock()).map(lock -> new LockAdapter(name, lock, caller));
+        return Call.<LockAdapter, FencedLock>read("lock", request, lock -> lock)
                 .discarding(lock -> releaseUnused(name, lock));
     }
 
     /** The request yields the lock itself or null, because the connection must recognize a lock that arrives as it closes. */
     Call<?, Optional<FencedLock>> tryLock(String name, LockOptions options) {
-        Supplier<Future<HeldLock>> request = () -> shared.lock(name, options.forTryLock())
-                .map(lock -> new HeldLock(name, lock, caller))
+        Supplier<Future<LockAdapter>> request = () -> shared.lock(name, options.forTryLock())
+                .map(lock -> new LockAdapter(name, lock, caller))
                 .recover(failure -> failure instanceof io.kvorum.recipe.LockHeldException
                         ? Future.succeededFuture()
                         : Future.failedFuture(failure));
-        return Call.<HeldLock, Optional<FencedLock>>read("tryLock", request, Optional::ofNullable)
+        return Call.<LockAdapter, Optional<FencedLock>>read("tryLock", request, Optional::ofNullable)
                 .discarding(taken -> Optional.ofNullable(taken).ifPresent(lock -> releaseUnused(name, lock)));
     }
 
     /** No job has run under this lock, so it must not keep others out for its {@link LockOptions#atLeast}. */
-    private void releaseUnused(String name, HeldLock lock) {
+    private void releaseUnused(String name, LockAdapter lock) {
         Release.logFailure(name, connection.async().stage(lock.unlockNow()));
     }
 
@@ -215,7 +215,7 @@ final class Calls {
     /** Checks readiness first, to fail over to a ready node. A node that is not ready also responds to {@code /health}. */
     Call<?, Health> health() {
         Function<JsonObject, Future<JsonObject>> details = ready -> raw.health()
-                .recover(failure -> Failures.is(failure, FailureCode.FORBIDDEN)
+                .recover(failure -> ExceptionTranslator.is(failure, FailureCode.FORBIDDEN)
                         ? Future.succeededFuture(ready)
                         : Future.failedFuture(failure));
         return Call.read("health", () -> raw.ready().compose(details), Health::new);

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Adapts a {@link KvElection} candidate for use on application threads. */
 final class Candidacy implements Candidate {
     private final String name;
-    private final Caller caller;
+    private final CallRunner caller;
     private final io.kvorum.recipe.Candidate candidate;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    Candidacy(String name, KvElection election, LockOptions options, LeaderListener listener, Caller caller) {
+    Candidacy(String name, KvElection election, LockOptions options, LeaderListener listener, CallRunner caller) {
         this.name = name;
         this.caller = caller;
         this.candidate = election.campaign(options.forLock(), new io.kvorum.recipe.LeaderListener() {

@@ -20,14 +20,14 @@ final class EntryIterator implements Iterator<KeyEntry> {
 
     private final String name;
     private final Supplier<KeyStream> open;
-    private final Caller caller;
+    private final CallRunner caller;
 
     private KeyStream stream;
     private Iterator<KeyEntry> portion = Collections.emptyIterator();
     private boolean isLast;
     private RuntimeException failure;
 
-    EntryIterator(String name, Supplier<KeyStream> open, Caller caller) {
+    EntryIterator(String name, Supplier<KeyStream> open, CallRunner caller) {
         this.name = name;
         this.open = open;
         this.caller = caller;

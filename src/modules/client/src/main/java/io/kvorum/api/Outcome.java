@@ -12,7 +12,7 @@ public final class Outcome {
     Outcome(Operation.Prepared operation, BatchOutcome outcome) {
         this.key = outcome.key();
         this.entry = outcome.succeeded() ? operation.entry().apply(outcome).orElse(null) : null;
-        this.failure = outcome.succeeded() ? null : Failures.of(outcome.failure());
+        this.failure = outcome.succeeded() ? null : ExceptionTranslator.of(outcome.failure());
     }
 
     /** Returns the key of the operation. */

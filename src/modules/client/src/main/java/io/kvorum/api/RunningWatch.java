@@ -17,12 +17,12 @@ final class RunningWatch implements Watch {
                 ended.complete(null);
             } else {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                ended.completeExceptionally(Failures.of(cause, false));
+                ended.completeExceptionally(ExceptionTranslator.of(cause, false));
             }
         });
     }
 
-    RunningWatch(LeaderObserver observer, Caller caller) {
+    RunningWatch(LeaderObserver observer, CallRunner caller) {
         this.stop = new Runnable() {
             @Override
             public void run() {

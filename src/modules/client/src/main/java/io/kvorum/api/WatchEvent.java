@@ -56,7 +56,7 @@ public final class WatchEvent {
 
     /** Returns why the watch is {@code STALE}, and empty for other events. */
     public Optional<KvorumException> problem() {
-        return Optional.ofNullable(event.problem()).map(Failures::of);
+        return Optional.ofNullable(event.problem()).map(ExceptionTranslator::of);
     }
 
     @Override

@@ -19,7 +19,7 @@ class CallsTest {
     @Test
     void an_update_works_when_its_read_is_answered_before_anybody_listens() {
         try (KvConnection connection = KvClient.connect(KvClientOptions.of("127.0.0.1:1"))) {
-            Caller caller = new Caller(connection, (operation, took, failure) -> {}, Runnable::run);
+            CallRunner caller = new CallRunner(connection, (operation, took, failure) -> {}, Runnable::run);
             Conversion conversion = new Conversion(JacksonCodec.whenNeeded());
             Calls calls = new Calls(connection, readsAtOnce("a"), null, new Quorums(null, null), conversion, caller);
 

@@ -35,7 +35,8 @@ class FullPoolsTest {
             KvClient.connect(KvClientOptions.of("127.0.0.1:" + node.port()).timeout(TestNode.PATIENCE));
     private final ThreadBridge bridge = ThreadBridge.of(connection.vertx());
     private final List<String> reported = new CopyOnWriteArrayList<>();
-    private final Caller caller = new Caller(connection, (call, took, failure) -> reported.add(call), Runnable::run);
+    private final CallRunner caller =
+            new CallRunner(connection, (call, took, failure) -> reported.add(call), Runnable::run);
     private final Calls calls = new Calls(
             connection,
             connection.client(),

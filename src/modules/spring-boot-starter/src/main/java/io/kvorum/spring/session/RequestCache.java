@@ -61,7 +61,7 @@ final class RequestCache {
             return failedFuture(outage);
         }
         return call.get().whenComplete((result, failure) -> {
-            if (Retries.isOutage(SessionClient.unwrap(failure))) {
+            if (StepRetries.isOutage(SessionClient.unwrap(failure))) {
                 outage = SessionClient.unwrap(failure);
             }
         });

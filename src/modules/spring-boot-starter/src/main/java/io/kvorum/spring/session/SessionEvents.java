@@ -62,7 +62,7 @@ public final class SessionEvents implements AutoCloseable {
     }
 
     private void onFailure(Throwable failure) {
-        if (Retries.isOutage(failure)) {
+        if (StepRetries.isOutage(failure)) {
             if (!warned) {
                 LOG.warn("Kvorum is unavailable, so some session events will be delayed. {}", failure.getMessage());
             }

@@ -196,6 +196,6 @@ final class SessionStore {
     }
 
     private SessionWriter writer(String id) {
-        return new SessionWriter(keys, index, new Retries(client, keys.key(id), clientTimeout));
+        return new SessionWriter(keys, index, new StepRetries(client, keys.key(id), clientTimeout));
     }
 }

@@ -12,10 +12,10 @@ import java.util.function.Function;
 final class SessionWriter {
     private final SessionKeys keys;
     private final PrincipalIndex index;
-    private final Retries retries;
+    private final StepRetries retries;
     private boolean mayHaveDeletedOldId;
 
-    SessionWriter(SessionKeys keys, PrincipalIndex index, Retries retries) {
+    SessionWriter(SessionKeys keys, PrincipalIndex index, StepRetries retries) {
         this.keys = keys;
         this.index = index;
         this.retries = retries;

@@ -10,11 +10,11 @@ final class BestEffort {
     /** Enough for a store that has just come back. */
     private static final long LAST_CHANCE_MILLIS = 400;
 
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private boolean hasGivenUp;
     private long givenUpMillis;
 
-    BestEffort(Scheduler scheduler) {
+    BestEffort(LoopTimers scheduler) {
         this.scheduler = scheduler;
     }
 

@@ -21,7 +21,7 @@ final class ClusterData {
     private final KvSharedData data;
     private final String prefix;
 
-    ClusterData(Vertx application, KvConnection connection, Settings settings, Context loop, Throttle throttle) {
+    ClusterData(Vertx application, KvConnection connection, ManagerSettings settings, Context loop, Throttle throttle) {
         this.application = application;
         this.data = KvSharedData.create(connection.vertx(), throttled(connection.client(), loop, throttle))
                 .allowedClasses(settings.allowedClasses());

@@ -5,12 +5,12 @@ final class HeartbeatLease {
     /** A short member timeout must not make every brief pause cost the locks. */
     private static final long MIN_SILENCE_MILLIS = 5_000;
 
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private final long silenceMillis;
     private long startMillis = Long.MAX_VALUE;
     private long endMillis = Long.MIN_VALUE;
 
-    HeartbeatLease(Scheduler scheduler, long memberTimeoutMillis) {
+    HeartbeatLease(LoopTimers scheduler, long memberTimeoutMillis) {
         this.scheduler = scheduler;
         this.silenceMillis = Math.max(MIN_SILENCE_MILLIS, memberTimeoutMillis);
     }

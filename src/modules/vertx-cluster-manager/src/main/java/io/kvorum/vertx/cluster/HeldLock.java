@@ -29,7 +29,7 @@ final class HeldLock implements LockHandle {
     private final String name;
     private final LockKeys keys;
     private final HeartbeatLease heartbeats;
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private final long token;
     private final Coalescer renewals = new Coalescer(this::renew);
     private final Promise<String> lost = Promise.promise();
@@ -53,8 +53,8 @@ final class HeldLock implements LockHandle {
             LockKeys keys,
             LockTerms terms,
             HeartbeatLease heartbeats,
-            Scheduler scheduler,
-            Store.Written taken,
+            LoopTimers scheduler,
+            SharedStore.Written taken,
             long sentMillis) {
         this.name = name;
         this.keys = keys;
@@ -153,7 +153,7 @@ final class HeldLock implements LockHandle {
         });
     }
 
-    private synchronized void acknowledged(Store.Written written, LockTerms sent, long sentMillis) {
+    private synchronized void acknowledged(SharedStore.Written written, LockTerms sent, long sentMillis) {
         // An extension may have shortened the lease meanwhile.
         long leaseMillis = written.etag() == null ? 0 : Math.min(sent.leaseMillis(), terms.leaseMillis());
         etag = written.etag();
@@ -164,7 +164,7 @@ final class HeldLock implements LockHandle {
         renewalDueMillis = sentMillis + leaseMillis / 3;
     }
 
-    private Future<Void> changed(Store.Read read, LockTerms sent) {
+    private Future<Void> changed(SharedStore.Read read, LockTerms sent) {
         // Only a renewal proves that the key was ours throughout. A late attempt to acquire may follow another holder.
         if (keys.isOurs(read) && read.value().getBoolean("renewed")) {
             return write(read.etag(), sent);

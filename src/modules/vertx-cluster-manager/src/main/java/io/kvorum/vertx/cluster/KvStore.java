@@ -24,8 +24,8 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link Store} in Kvorum. It asks for majorities, whatever the nodes' default quorums are. */
-final class KvStore implements Store {
+/** The {@link SharedStore} in Kvorum. It asks for majorities, whatever the nodes' default quorums are. */
+final class KvStore implements SharedStore {
     private static final Logger LOG = LoggerFactory.getLogger(KvStore.class);
     private static final PutOptions MAJORITY = PutOptions.DEFAULT.w("quorum");
 

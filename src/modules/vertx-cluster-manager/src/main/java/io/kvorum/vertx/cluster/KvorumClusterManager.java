@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * takes it from {@code Vertx.builder().withClusterManager}. Each instance serves one Vert.x instance, once.
  */
 public final class KvorumClusterManager implements ClusterManager {
-    private final Supplier<Settings> source;
+    private final Supplier<ManagerSettings> source;
     private final String id = UUID.randomUUID().toString();
     private final NodeEvents events = new NodeEvents();
     private final AtomicReference<Session> session = new AtomicReference<>();
@@ -38,7 +38,7 @@ public final class KvorumClusterManager implements ClusterManager {
     private volatile Vertx vertx;
     private volatile Context context;
     private volatile Routing routing;
-    private volatile Settings settings;
+    private volatile ManagerSettings settings;
     private volatile NodeInfo nodeInfo;
     private volatile EmbeddedNode node;
 
@@ -52,7 +52,7 @@ public final class KvorumClusterManager implements ClusterManager {
     public KvorumClusterManager() {
         requireVertx5();
         // Every Vert.x instance calls this constructor, clustered or not.
-        this.source = () -> Settings.of(null, Settings.collect(System.getenv(), System.getProperties()));
+        this.source = () -> ManagerSettings.of(null, ManagerSettings.collect(System.getenv(), System.getProperties()));
     }
 
     /**
@@ -63,7 +63,7 @@ public final class KvorumClusterManager implements ClusterManager {
      */
     public KvorumClusterManager(JsonObject settings) {
         requireVertx5();
-        Settings checked = Settings.of(null, settings);
+        ManagerSettings checked = ManagerSettings.of(null, settings);
         this.source = () -> checked;
     }
 
@@ -75,7 +75,7 @@ public final class KvorumClusterManager implements ClusterManager {
      */
     public KvorumClusterManager(KvClientOptions client, JsonObject settings) {
         requireVertx5();
-        Settings checked = Settings.of(Objects.requireNonNull(client, "client"), settings);
+        ManagerSettings checked = ManagerSettings.of(Objects.requireNonNull(client, "client"), settings);
         this.source = () -> checked;
     }
 
@@ -133,8 +133,8 @@ public final class KvorumClusterManager implements ClusterManager {
                     return session.get().join();
                 })
                 .compose(listed -> {
-                    closeHook =
-                            closed -> call(Member::beginClose).otherwiseEmpty().onComplete(onContext(closed));
+                    closeHook = closed ->
+                            call(EventBusMember::beginClose).otherwiseEmpty().onComplete(onContext(closed));
                     VertxContexts.addCloseHook(vertx, closeHook);
                     return node == null ? Future.<Void>succeededFuture() : node.awaitServing(settings.client());
                 })
@@ -281,7 +281,7 @@ public final class KvorumClusterManager implements ClusterManager {
         return new IllegalStateException("This Vert.x instance is not a member of the cluster");
     }
 
-    private <T> Future<T> call(Function<Member, Future<T>> work) {
+    private <T> Future<T> call(Function<EventBusMember, Future<T>> work) {
         return active().compose(own -> own.call(work));
     }
 

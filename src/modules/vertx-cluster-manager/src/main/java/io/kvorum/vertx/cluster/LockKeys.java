@@ -9,11 +9,11 @@ import java.util.Objects;
 /** The two keys of a lock, as one acquisition writes them. Both carry its id, so a read tells whether an unanswered write was applied. */
 final class LockKeys {
     private static final long FIRST_RECHECK_MILLIS = 500;
-    private static final long LAST_RECHECK_MILLIS = Store.TTL.toMillis();
+    private static final long LAST_RECHECK_MILLIS = SharedStore.TTL.toMillis();
     private static final long OWNER_RENEWAL_MILLIS = Duration.ofDays(1).toMillis();
 
-    private final Store store;
-    private final Scheduler scheduler;
+    private final SharedStore store;
+    private final LoopTimers scheduler;
     private final LockOwner owner;
     private final Key lockKey;
     private final Key ownerKey;
@@ -21,32 +21,32 @@ final class LockKeys {
     private long ownerWrittenMillis;
     private long keptUntilMillis = LockTerms.NOT_KEPT;
 
-    LockKeys(Store store, Scheduler scheduler, String name, LockOwner owner) {
+    LockKeys(SharedStore store, LoopTimers scheduler, String name, LockOwner owner) {
         this.store = store;
         this.scheduler = scheduler;
         this.owner = owner;
-        this.lockKey = new Key(Store.LOCK_PREFIX + name);
+        this.lockKey = new Key(SharedStore.LOCK_PREFIX + name);
         this.ownerKey = new Key(LockOwner.key(name));
     }
 
-    Future<Store.Read> readLock() {
+    Future<SharedStore.Read> readLock() {
         return store.getLinearizable(lockKey.name);
     }
 
-    Future<Store.Read> readOwner() {
+    Future<SharedStore.Read> readOwner() {
         return store.getLinearizable(ownerKey.name);
     }
 
-    boolean isOurs(Store.Read read) {
+    boolean isOurs(SharedStore.Read read) {
         return read.value() != null && owner.id().equals(read.value().getValue("id"));
     }
 
-    boolean isAnothers(Store.Read read) {
+    boolean isAnothers(SharedStore.Read read) {
         return read.value() != null && !isOurs(read);
     }
 
     /** Yields null if the key no longer has the ETag. */
-    Future<Store.Written> writeLock(String etag, LockTerms terms, boolean isRenewal) {
+    Future<SharedStore.Written> writeLock(String etag, LockTerms terms, boolean isRenewal) {
         return lockKey.write(etag, lockValue(isRenewal), terms.ttl(scheduler.monotonicMillis()));
     }
 
@@ -55,12 +55,12 @@ final class LockKeys {
     }
 
     /** Deletes a dead holder's key. Yields false if it has changed. */
-    Future<Boolean> evict(Store.Read lock) {
+    Future<Boolean> evict(SharedStore.Read lock) {
         return store.compareAndDelete(lockKey.name, lock.etag());
     }
 
     /** Makes this acquisition the owner. Yields false if the owner has changed since the read. */
-    Future<Boolean> own(Store.Read read, LockTerms terms) {
+    Future<Boolean> own(SharedStore.Read read, LockTerms terms) {
         long now = scheduler.monotonicMillis();
         if (isOurs(read) && terms.equals(ownerTerms) && now - ownerWrittenMillis < OWNER_RENEWAL_MILLIS) {
             return Future.succeededFuture(true);
@@ -98,7 +98,7 @@ final class LockKeys {
             this.name = name;
         }
 
-        Future<Store.Written> write(String expected, JsonObject value, Duration ttl) {
+        Future<SharedStore.Written> write(String expected, JsonObject value, Duration ttl) {
             return store.compareAndSet(name, expected, value, ttl).andThen(write -> {
                 isInDoubt |= write.failed() && store.isTransient(write.cause());
                 etag = write.result() == null ? etag : write.result().etag();

@@ -23,16 +23,16 @@ final class Locks {
     private static final long WATCH_LINGER_MILLIS = 10_000;
     private static final int CLOSED_AT_ONCE = 128;
 
-    private final Member member;
-    private final Store store;
-    private final Scheduler scheduler;
+    private final EventBusMember member;
+    private final SharedStore store;
+    private final LoopTimers scheduler;
     private final String clusterName;
     private final LockTerms terms;
     private final Throttle attempts;
     private final Random jitter;
 
     /** By the lock's owner key. */
-    private final Map<String, LockQueue> queues = new HashMap<>();
+    private final Map<String, LockWaiters> queues = new HashMap<>();
 
     private long acquisitions;
     private int polling;
@@ -40,7 +40,7 @@ final class Locks {
     private boolean isWatching;
     private boolean isClosed;
 
-    Locks(Member member, Store store, Scheduler scheduler, String clusterName, LockTerms terms) {
+    Locks(EventBusMember member, SharedStore store, LoopTimers scheduler, String clusterName, LockTerms terms) {
         this.member = member;
         this.store = store;
         this.scheduler = scheduler;
@@ -58,7 +58,7 @@ final class Locks {
         if (queues.containsKey(key)) {
             return queues.get(key).add(waitMillis);
         }
-        LockQueue queue = new LockQueue(this, scheduler, name);
+        LockWaiters queue = new LockWaiters(this, scheduler, name);
         queues.put(key, queue);
         queue.drained().onSuccess(unused -> queues.remove(key));
         Future<HeldLock> lock = queue.add(waitMillis);
@@ -70,11 +70,11 @@ final class Locks {
     Future<Boolean> close() {
         isClosed = true;
         Throwable reason = closed();
-        List<LockQueue> all = List.copyOf(queues.values());
+        List<LockWaiters> all = List.copyOf(queues.values());
         Future<Boolean> released = Future.succeededFuture(true);
         // Each group has its own deadline, because a healthy store also takes long for thousands of locks.
         for (int from = 0; from < all.size(); from += CLOSED_AT_ONCE) {
-            List<LockQueue> group = all.subList(from, Math.min(all.size(), from + CLOSED_AT_ONCE));
+            List<LockWaiters> group = all.subList(from, Math.min(all.size(), from + CLOSED_AT_ONCE));
             released = released.compose(previous -> member.whileClosing(
                     Future.join(group.stream().map(queue -> queue.close(reason)).toList())));
         }
@@ -85,17 +85,17 @@ final class Locks {
         return new IllegalStateException("This member has left the cluster");
     }
 
-    Acquisition newAcquisition(String name) {
+    OwnerAcquisition newAcquisition(String name) {
         String own = member.membership().id();
         String id = UUID.nameUUIDFromBytes((own + "/" + acquisitions++).getBytes(UTF_8))
                 .toString();
         LockOwner owner = new LockOwner(own, id, member.publisher().lease().silenceMillis());
         LockKeys keys = new LockKeys(store, scheduler, name, owner);
-        return new Acquisition(
+        return new OwnerAcquisition(
                 clusterName + "/" + name, keys, terms, member.membership(), member.publisher(), scheduler);
     }
 
-    Future<HeldLock> attempt(Acquisition acquisition) {
+    Future<HeldLock> attempt(OwnerAcquisition acquisition) {
         return attempts.run(acquisition::attempt);
     }
 

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 
 /** Writes this member's own keys: its segments and its heartbeat. A write that fails is repeated with the next heartbeat. */
 final class Publisher {
-    private static final long RENEWAL_MILLIS = Store.TTL.toMillis() / 5;
+    private static final long RENEWAL_MILLIS = SharedStore.TTL.toMillis() / 5;
 
     private final String id;
-    private final Store store;
-    private final Scheduler scheduler;
+    private final SharedStore store;
+    private final LoopTimers scheduler;
     private final Coalescer writes = new Coalescer(this::write);
     private final List<OwnSegment> segments = new ArrayList<>();
     private final Deque<OwnSegment> withRoom = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class Publisher {
     private long renewedMillis;
     private boolean isWithdrawn;
 
-    Publisher(String id, long timeoutMillis, Store store, Scheduler scheduler) {
+    Publisher(String id, long timeoutMillis, SharedStore store, LoopTimers scheduler) {
         this.id = id;
         this.store = store;
         this.scheduler = scheduler;

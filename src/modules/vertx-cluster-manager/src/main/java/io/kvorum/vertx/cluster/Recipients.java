@@ -26,7 +26,7 @@ final class Recipients {
     private final String id;
     private final Publisher publisher;
     private final SubscriptionIndex index;
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private final Network network;
     private final Map<String, Heartbeat> peers = new HashMap<>();
     private final Set<String> contacted = new HashSet<>();
@@ -36,7 +36,7 @@ final class Recipients {
     private MemberList list = MemberList.EMPTY;
     private boolean isClosing;
 
-    Recipients(String id, Publisher publisher, SubscriptionIndex index, Scheduler scheduler, Network network) {
+    Recipients(String id, Publisher publisher, SubscriptionIndex index, LoopTimers scheduler, Network network) {
         this.id = id;
         this.publisher = publisher;
         this.index = index;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A member with its connection to Kvorum. The connection has a Vert.x of its own, because the application's closes its clients before it
  * stops its verticles and leaves the cluster. Heartbeats and leases thus also continue while the application blocks an event loop.
  */
-final class Session implements Scheduler, Network {
+final class Session implements LoopTimers, Network {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final long RETRY_MILLIS = 500;
     private static final int PROBE_MILLIS = 3_000;
@@ -44,17 +44,17 @@ final class Session implements Scheduler, Network {
     private final NodeEvents events;
     private final ClusterData data;
     private final KvStore store;
-    private final Member member;
+    private final EventBusMember member;
     private final Locks locks;
     private final Throttle throttle;
     private final NetClient probes;
     private final Duration joinTimeout;
 
     /** Must be called on a thread that may block, and that belongs to no Vert.x. */
-    Session(String id, Settings settings, Vertx application, Routing routing, NodeEvents events) {
+    Session(String id, ManagerSettings settings, Vertx application, Routing routing, NodeEvents events) {
         this.connection = KvClient.connect(settings.client());
         this.loop = connection.vertx().getOrCreateContext();
-        Store shared = new KvStore(connection.client(), settings.clusterName());
+        SharedStore shared = new KvStore(connection.client(), settings.clusterName());
         this.throttle = new Throttle(this, shared::isTransient);
         try {
             this.data = new ClusterData(application, connection, settings, loop, throttle);
@@ -73,7 +73,8 @@ final class Session implements Scheduler, Network {
         this.ownClient = KvClient.http(connection.vertx(), settings.client().timeout(heartbeatTimeout));
         this.store = new KvStore(ownClient, settings.clusterName());
         this.id = id;
-        this.member = new Member(id, settings.memberTimeout().toMillis(), store, this, this, routing, events::report);
+        this.member =
+                new EventBusMember(id, settings.memberTimeout().toMillis(), store, this, this, routing, events::report);
         this.locks = new Locks(member, shared, this, settings.clusterName(), settings.lockTerms());
     }
 
@@ -89,7 +90,7 @@ final class Session implements Scheduler, Network {
     }
 
     /** Runs work on the member's event loop. The result fails if the session is closed first. */
-    <T> Future<T> call(Function<Member, Future<T>> work) {
+    <T> Future<T> call(Function<EventBusMember, Future<T>> work) {
         return Future.fromCompletionStage(connection.begin(() -> Future.<T>future(result -> loop.runOnContext(
                 now -> Future.succeededFuture(member).compose(work).onComplete(result)))));
     }
@@ -132,7 +133,7 @@ final class Session implements Scheduler, Network {
     }
 
     /** Returns whether a step of the shutdown has succeeded in time. */
-    boolean awaitWhileClosing(Function<Member, Future<?>> step) {
+    boolean awaitWhileClosing(Function<EventBusMember, Future<?>> step) {
         return await(call(own -> own.whileClosing(step.apply(own))));
     }
 

@@ -10,10 +10,10 @@ final class Silences {
 
     private record Seen(long sequence, long sinceMillis) {}
 
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private final Map<String, Seen> members = new LinkedHashMap<>();
 
-    Silences(Scheduler scheduler) {
+    Silences(LoopTimers scheduler) {
         this.scheduler = scheduler;
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 /** The subscriptions of all members by address. Messages are routed from here, so they flow without the store. */
 final class SubscriptionIndex {
     private final RegistrationListener listener;
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
 
     /** Most addresses have one consumer, and an immutable set of one takes a sixth of the memory of a hash set. */
     private final Map<String, Set<RegistrationInfo>> byAddress = new HashMap<>();
@@ -22,7 +22,7 @@ final class SubscriptionIndex {
     private Set<String> avoided = Set.of();
     private Set<String> changed = new HashSet<>();
 
-    SubscriptionIndex(RegistrationListener listener, Scheduler scheduler) {
+    SubscriptionIndex(RegistrationListener listener, LoopTimers scheduler) {
         this.listener = listener;
         this.scheduler = scheduler;
     }

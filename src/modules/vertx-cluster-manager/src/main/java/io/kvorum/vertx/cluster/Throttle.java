@@ -16,13 +16,13 @@ final class Throttle {
     /** After so long without any answer, the store counts as down. Just below the client's default timeout. */
     private static final long OUTAGE_MILLIS = 4_500;
 
-    private final Scheduler scheduler;
+    private final LoopTimers scheduler;
     private final Predicate<Throwable> isUnanswered;
     private final Deque<Promise<Void>> waiting = new ArrayDeque<>();
     private int running;
     private long progressMillis;
 
-    Throttle(Scheduler scheduler, Predicate<Throwable> isUnanswered) {
+    Throttle(LoopTimers scheduler, Predicate<Throwable> isUnanswered) {
         this.scheduler = scheduler;
         this.isUnanswered = isUnanswered;
     }

@@ -150,7 +150,7 @@ public final class LockSimulation {
     }
 
     private void lockAsClient(String name) {
-        Store.Written written = cluster.lockAsClient(name);
+        SharedStore.Written written = cluster.lockAsClient(name);
         if (written != null) {
             granted(name, written.timestamp());
             clientLeaseEnds.put(name, world.now() + 20_000);

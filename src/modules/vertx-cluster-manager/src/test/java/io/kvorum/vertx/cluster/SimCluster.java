@@ -48,10 +48,10 @@ final class SimCluster {
     }
 
     /** Takes a lock for 20 seconds as other clients and members of 0.6.0 do. Returns null if it is held. */
-    Store.Written lockAsClient(String name) {
+    SharedStore.Written lockAsClient(String name) {
         String value = JsonObject.of("holder", "a client", "id", "foreign", "renewed", false)
                 .encode();
-        return world.compareAndSet(Store.LOCK_PREFIX + name, null, value, Duration.ofSeconds(30));
+        return world.compareAndSet(SharedStore.LOCK_PREFIX + name, null, value, Duration.ofSeconds(30));
     }
 
     void assertNoLockKeys() {

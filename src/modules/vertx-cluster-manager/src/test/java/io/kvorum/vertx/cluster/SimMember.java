@@ -18,14 +18,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** A process with a real {@link Member} in it. It can die, pause, and be cut off from the store. */
-final class SimMember implements Store, Scheduler, RegistrationListener {
+/** A process with a real {@link EventBusMember} in it. It can die, pause, and be cut off from the store. */
+final class SimMember implements SharedStore, LoopTimers, RegistrationListener {
     static final long MEMBER_TIMEOUT = 10_000;
     static final long CALL_TIMEOUT = 5_000;
     static final long JOIN_TIMEOUT = 300_000;
 
     final String id;
-    final Member member;
+    final EventBusMember member;
     final Locks locks;
     final Future<Void> joined;
     final List<MemberList.Change> events = new ArrayList<>();
@@ -54,7 +54,7 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
         this.clockOrigin = world.random.nextInt();
         this.clockSpeed = world.random.nextDouble(0.99, 1.01);
         Network network = eventBus -> after(1).map(now -> world.listens.test(eventBus));
-        this.member = new Member(id, memberTimeout, this, this, network, this, events::add);
+        this.member = new EventBusMember(id, memberTimeout, this, this, network, this, events::add);
         this.locks = new Locks(member, this, this, "sim", terms);
         this.joined = member.membership().join(JOIN_TIMEOUT, () -> {
             hasFounded = true;
@@ -131,7 +131,7 @@ final class SimMember implements Store, Scheduler, RegistrationListener {
             return refusal();
         }
         return call(key, () -> {
-            world.write(key, json, Store.TTL);
+            world.write(key, json, SharedStore.TTL);
             return null;
         });
     }

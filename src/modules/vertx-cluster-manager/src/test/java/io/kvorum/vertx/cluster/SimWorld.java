@@ -86,12 +86,12 @@ final class SimWorld {
                 .collect(Collectors.toSet());
     }
 
-    Store.Read read(String key) {
+    SharedStore.Read read(String key) {
         reads++;
         Stored stored = keys.get(key);
         return stored == null || stored.expires() <= now
-                ? new Store.Read(null, null)
-                : new Store.Read(new JsonObject(stored.json()), stored.etag());
+                ? new SharedStore.Read(null, null)
+                : new SharedStore.Read(new JsonObject(stored.json()), stored.etag());
     }
 
     boolean refuses(String key, String json) {
@@ -121,12 +121,12 @@ final class SimWorld {
     }
 
     /** Returns null if the key has another ETag. */
-    Store.Written compareAndSet(String key, String etag, String json, Duration ttl) {
+    SharedStore.Written compareAndSet(String key, String etag, String json, Duration ttl) {
         if (!Objects.equals(etag, read(key).etag())) {
             return null;
         }
         write(key, json, ttl);
-        return new Store.Written(read(key).etag(), numbers++);
+        return new SharedStore.Written(read(key).etag(), numbers++);
     }
 
     Runnable watch(BiConsumer<String, String> watch) {

@@ -14,7 +14,7 @@ class ThrottleTest {
     private int running;
     private int mostRunning;
 
-    private List<Future<Store.Read>> burst() {
+    private List<Future<SharedStore.Read>> burst() {
         return IntStream.range(0, 5_000)
                 .mapToObj(i -> throttle.run(() -> {
                     mostRunning = Math.max(mostRunning, ++running);
@@ -28,7 +28,7 @@ class ThrottleTest {
         store.extraLatency = 1_000;
         cluster.world.unavailable = "key7"::equals;
 
-        List<Future<Store.Read>> calls = burst();
+        List<Future<SharedStore.Read>> calls = burst();
         cluster.await(Future.join(calls).otherwiseEmpty());
 
         assertThat(calls).filteredOn(Future::failed).hasSize(1);
@@ -39,7 +39,7 @@ class ThrottleTest {
     void an_outage_fails_the_waiting_calls_together() {
         store.isCutOff = true;
 
-        List<Future<Store.Read>> calls = burst();
+        List<Future<SharedStore.Read>> calls = burst();
         cluster.world.pass(2 * SimMember.CALL_TIMEOUT + 100);
 
         assertThat(calls).allMatch(Future::failed);

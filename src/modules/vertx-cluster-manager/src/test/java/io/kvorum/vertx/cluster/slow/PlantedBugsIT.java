@@ -33,9 +33,9 @@ class PlantedBugsIT {
     @CsvSource(
             delimiter = ';',
             value = {
-                "Acquisition; : membership.isRemoved(owner.member()); : Future.succeededFuture(true); never removed",
-                "Acquisition; owner.silenceMillis(); 0; isHeld() is true",
-                "Acquisition; if (owner.hasExplicitLease() ||; if (; isHeld() is true",
+                "OwnerAcquisition; : membership.isRemoved(owner.member()); : Future.succeededFuture(true); never removed",
+                "OwnerAcquisition; owner.silenceMillis(); 0; isHeld() is true",
+                "OwnerAcquisition; if (owner.hasExplicitLease() ||; if (; isHeld() is true",
                 "HeldLock; !needsHeartbeats ||; true ||; isHeld() is true",
                 "HeldLock; return !hasExpired; return true; isHeld() is true",
                 "HeldLock; if (mustReportLoss()); if (false); is not free"

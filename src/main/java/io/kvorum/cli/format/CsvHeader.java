@@ -1,0 +1,103 @@
+package io.kvorum.cli.format;
+
+import io.kvorum.cli.entry.RawJson;
+import io.kvorum.cli.format.CsvOptions.Column;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** The header row of a CSV file, which determines what each column holds. */
+final class CsvHeader {
+    private final List<String> headings;
+    private final CsvOptions options;
+
+    /** @param headings without the spaces around them */
+    CsvHeader(List<String> headings, CsvOptions options) {
+        this.headings = headings;
+        this.options = options;
+    }
+
+    /** Whether this row is the header at all, and not a title above it. */
+    boolean namesKeyAndValue() {
+        return !places(Column.KEY).isEmpty()
+                && !(places(Column.VALUE).isEmpty()
+                        && places(Column.VALUE_BASE64).isEmpty());
+    }
+
+    /**
+     * The index of each column to read.
+     *
+     * @throws IOException if the header is ambiguous, or lacks a column that a flag names
+     */
+    Map<Column, Integer> columns() throws IOException {
+        Map<Column, Integer> columns = new EnumMap<>(Column.class);
+        for (Column column : Column.values()) {
+            List<Integer> places = places(column);
+            boolean isNamed = options.columns().containsKey(column);
+            if (places.isEmpty()) {
+                if (isNamed) {
+                    throw new IOException(
+                            "the header has no column \"" + options.heading(column) + "\" for " + column.flag);
+                }
+                continue;
+            }
+            String heading = headings.get(places.get(0));
+            if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
+                String meaning =
+                        column == Column.EXPIRES ? "expiry times" : column == Column.TTL ? "TTLs" : "content types";
+                throw new IOException("cannot tell whether the column \"" + heading + "\" contains " + meaning
+                        + " for the keys. Use \"" + column.flag + " " + heading + "\" if it does, or"
+                        + " \"--ignore-column " + heading + "\" to skip it");
+            }
+            if (places.size() > 1) {
+                throw new IOException("the header has " + places.size() + " columns named \"" + heading
+                        + "\". Rename the columns so that each name is unique");
+            }
+            columns.put(column, places.get(0));
+        }
+        return columns;
+    }
+
+    /**
+     * Names the columns that are neither read nor ignored by a flag, for a warning.
+     *
+     * @param filled the indexes at which some row has a value, so that a trailing separator does not count as a column
+     */
+    List<String> unread(Map<Column, Integer> read, BitSet filled) {
+        return IntStream.range(0, headings.size())
+                .filter(place -> !read.containsValue(place) && !options.ignores(headings.get(place)))
+                .filter(place -> filled.get(place) || !headings.get(place).isEmpty())
+                .mapToObj(place ->
+                        headings.get(place).isEmpty() ? "number " + (place + 1) : RawJson.string(headings.get(place)))
+                .toList();
+    }
+
+    /** Finds a column by heading. Case matters only if a flag must choose between headings that differ in nothing else. */
+    private List<Integer> places(Column column) {
+        String wanted = options.heading(column);
+        if (options.columns().containsKey(column)) {
+            return places(headings.contains(wanted) ? wanted::equals : wanted::equalsIgnoreCase);
+        }
+        boolean isTaken = options.columns().values().stream().anyMatch(wanted::equalsIgnoreCase);
+        return isTaken || options.ignores(wanted) ? List.of() : places(wanted::equalsIgnoreCase);
+    }
+
+    private List<Integer> places(Predicate<String> matches) {
+        return IntStream.range(0, headings.size())
+                .filter(place -> matches.test(headings.get(place)))
+                .boxed()
+                .toList();
+    }
+
+    /** Whether all headings are field names of a write, which shows that the file was made for Kvorum. */
+    private boolean hasOnlyOwnHeadings() {
+        return headings.stream()
+                .allMatch(heading -> heading.isEmpty()
+                        || Arrays.stream(Column.values()).anyMatch(column -> column.member.equals(heading)));
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The file formats that {@code import} reads. {@code Formats} detects the format, and opens its reader.
+ */
+package io.kvorum.cli.format;

@@ -1,0 +1,321 @@
+package io.kvorum.gateway;
+
+import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.KvorumException;
+import io.kvorum.gateway.KeyRequests.KeyRequest;
+import io.kvorum.port.Clock;
+import io.kvorum.port.Scheduler;
+import io.kvorum.request.Abandonment;
+import io.kvorum.request.Operation;
+import io.kvorum.request.ProblemJson;
+import io.kvorum.request.RequestOptions;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Function;
+
+/**
+ * The execution of one batch. Items with the same key run in sequence, and all others run concurrently. Responses are
+ * delivered in item order, unless the transport accepts any order. The next item is read only when there is capacity
+ * for it, so a batch of any length needs little memory. Used on one event loop.
+ */
+public final class BatchExecution {
+    /** The maximum number of items that wait for their own response, or for that of an earlier item. */
+    static final int MAX = 256;
+    /** The same for a bulk load, whose items then share fewer calls to the replicas, and fewer fsyncs. */
+    static final int MAX_IN_BACKGROUND = 1_024;
+    /** The maximum total size of the pending items' values and responses. A single item may exceed it. */
+    private static final long MAX_BYTES = 4L << 20;
+
+    /** The decay of the expected response size: each response lowers it by one part in this many. */
+    private static final int FADING = 8;
+
+    /** A response larger than this counts against the node's body memory until it is delivered. */
+    private static final int LARGE_ANSWER = 64 * 1024;
+
+    private final KeyRequests requests;
+    private final Admission admission;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Sender sender;
+    private final Function<Operation, RequestOptions> others;
+    private final String requestId;
+    private final Transport transport;
+    /** The pending items, in order. The responses of all earlier items have been handed to the transport. */
+    private final Queue<Place> places = new ArrayDeque<>();
+    /** For each key, the last item that has no response yet. */
+    private final Map<String, Place> lastOfKey = new HashMap<>();
+
+    private long items;
+    private int unanswered;
+    /** The memory accounted to all pending items. */
+    private long bytes;
+    /** The expected size of a response, estimated from recent responses. */
+    private long expected;
+
+    private boolean taking;
+    private boolean stopped;
+
+    /** The source of a batch's items and the destination of its responses. */
+    public interface Transport {
+        /** Returns the next item, or null if none is available at the moment. */
+        BatchItem next();
+
+        /** Whether the transport can accept more responses. */
+        boolean hasRoom();
+
+        /** Delivers the next response, a line of JSON. */
+        void answer(byte[] line);
+
+        /**
+         * Whether responses must be in item order. If not, each is delivered when ready, and its first field,
+         * {@code item}, identifies the item.
+         */
+        default boolean keepsOrder() {
+            return true;
+        }
+
+        /** Whether the batch is part of a bulk load, which values throughput over the latency of an item. */
+        default boolean isBackground() {
+            return false;
+        }
+    }
+
+    /** The state of one item, from when it is read until its response is delivered. */
+    private static final class Place {
+        private final long number;
+        private final long line;
+        private final long takenNanos;
+        /** Null when the item could not be read. */
+        private KeyRequest request;
+
+        private Abandonment abandonment;
+        private Place nextOfKey;
+        private long bytes;
+        private byte[] answer;
+        /** Null unless the item failed. */
+        private KvorumException problem;
+
+        Place(long number, long line, long takenNanos) {
+            this.number = number;
+            this.line = line;
+            this.takenNanos = takenNanos;
+        }
+    }
+
+    BatchExecution(
+            KeyRequests requests,
+            Admission admission,
+            Clock clock,
+            Scheduler scheduler,
+            Sender sender,
+            Function<Operation, RequestOptions> others,
+            String requestId,
+            Transport transport) {
+        this.others = others;
+        this.requests = requests;
+        this.admission = admission;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.sender = sender;
+        this.requestId = requestId;
+        this.transport = transport;
+    }
+
+    /** Whether the responses of all items read so far have been delivered. */
+    public boolean isIdle() {
+        return places.isEmpty();
+    }
+
+    /**
+     * Reads and starts as many items as capacity allows. Call it when new items arrive, or when the transport can
+     * accept responses again.
+     */
+    public void advance() {
+        if (taking) {
+            return;
+        }
+        taking = true;
+        try {
+            for (int taken = 0; hasRoom(); taken++) {
+                if (taken == MAX) {
+                    // Yield the loop. Invalid items fail at once and so never use up the capacity, and there may be
+                    // very many.
+                    scheduler.soon(this::advance);
+                    return;
+                }
+                // The first item runs in the admission slot of the batch itself.
+                if (unanswered > 0 && !admission.tryAdmitItem()) {
+                    return;
+                }
+                BatchItem item = transport.next();
+                if (item == null) {
+                    leave();
+                    return;
+                }
+                take(item);
+            }
+        } finally {
+            taking = false;
+        }
+    }
+
+    private boolean hasRoom() {
+        return !stopped
+                && places.size() < (transport.isBackground() ? MAX_IN_BACKGROUND : MAX)
+                && (places.isEmpty() || bytes + expected < MAX_BYTES)
+                && transport.hasRoom();
+    }
+
+    private void leave() {
+        if (unanswered > 0) {
+            admission.release();
+        }
+    }
+
+    /** Starts no further items, because the client no longer waits for the responses. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private void take(BatchItem item) {
+        Place place = new Place(++items, item.line(), clock.nanoTime());
+        places.add(place);
+        unanswered++;
+        try {
+            place.request = item.read(requests, others);
+        } catch (RuntimeException refused) {
+            answered(place, problem(place, refused));
+            return;
+        }
+        place.abandonment = sender.abandonment(place.request.timeoutMillis());
+        keep(place, Math.max(expected, valueBytes(place.request)));
+        Place before = lastOfKey.put(place.request.key(), place);
+        if (before == null) {
+            begin(place);
+        } else {
+            before.nextOfKey = place;
+        }
+    }
+
+    private static int valueBytes(KeyRequest request) {
+        return request.value() == null ? 0 : request.value().bytes().length;
+    }
+
+    private void keep(Place place, long now) {
+        bytes += now - place.bytes;
+        place.bytes = now;
+    }
+
+    private void begin(Place place) {
+        KeyRequest request = place.request;
+        Future<byte[]> answer;
+        try {
+            requireWanted();
+            answer = admission.pass(
+                    valueBytes(request),
+                    request.timeoutMillis(),
+                    () -> sender.asCaller(
+                            caller -> requests.answerWithStatus(caller, request, place.abandonment, sender.waits())));
+        } catch (RuntimeException refused) {
+            answer = Future.failedFuture(refused);
+        }
+        answer.onComplete(done -> ended(place, done.succeeded() ? done.result() : problem(place, done.cause())));
+    }
+
+    private void requireWanted() {
+        if (stopped) {
+            throw new KvorumException(
+                    FailureCode.DEADLINE_EXPIRED, "The client disconnected before the item was processed");
+        }
+    }
+
+    private void ended(Place place, byte[] answer) {
+        lastOfKey.remove(place.request.key(), place);
+        answered(place, answer);
+        if (place.nextOfKey != null) {
+            begin(place.nextOfKey);
+        }
+        advance();
+    }
+
+    private void answered(Place place, byte[] answer) {
+        unanswered--;
+        leave();
+        place.answer = kept(place, answer);
+        sender.itemEnded(outcome(place));
+        keep(place, place.answer.length);
+        expected = Math.max(answer.length, expected - expected / FADING);
+        if (!transport.keepsOrder()) {
+            places.remove(place);
+            handOn(place, numbered(place));
+        }
+        while (!places.isEmpty() && places.peek().answer != null) {
+            Place first = places.remove();
+            handOn(first, first.answer);
+        }
+    }
+
+    private ItemOutcome outcome(Place place) {
+        KeyRequest request = place.request;
+        return new ItemOutcome(
+                request == null ? null : request.operation(),
+                place.problem == null
+                        ? KeyRequests.status(place.answer)
+                        : place.problem.code().status(),
+                place.problem,
+                request == null ? Long.MAX_VALUE : request.timeoutMillis(),
+                clock.nanoTime() - place.takenNanos);
+    }
+
+    private void handOn(Place place, byte[] line) {
+        keep(place, 0);
+        admission.bodies().giveBack(counted(place.answer));
+        transport.answer(line);
+    }
+
+    private static byte[] numbered(Place place) {
+        return KeyRequests.withFirst(
+                ("{\"item\":" + place.number + ",").getBytes(StandardCharsets.US_ASCII), place.answer);
+    }
+
+    /** Reserves memory for a response and returns it, or returns a problem document if there is not enough memory. */
+    private byte[] kept(Place place, byte[] answer) {
+        try {
+            admission.bodies().takeForAnswer(counted(answer), mayWrite(place));
+            return answer;
+        } catch (KvorumException refused) {
+            byte[] problem = problem(place, refused);
+            admission.bodies().takeForAnswer(counted(problem), true);
+            return problem;
+        }
+    }
+
+    private static int counted(byte[] answer) {
+        return answer.length > LARGE_ANSWER ? answer.length : 0;
+    }
+
+    private static boolean mayWrite(Place place) {
+        return place.request == null || place.request.operation().isWrite();
+    }
+
+    private byte[] problem(Place place, Throwable failure) {
+        String what = requestId == null ? "A batch item" : "An item in batch " + requestId;
+        KvorumException known = InternalErrors.known(what, failure);
+        place.problem = known;
+        Map<String, Object> facts = new LinkedHashMap<>();
+        if (place.line > 0) {
+            facts.put("line", place.line);
+        }
+        if (place.request != null) {
+            facts.put("key", place.request.key());
+        }
+        facts.putAll(known.facts());
+        return ProblemJson.encode(
+                new KvorumException(known.code(), known.getMessage(), facts), requestId, mayWrite(place));
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Resolving host names, for clients and nodes. Begin at {@code AddressCache}.
+ */
+package io.kvorum.runtime.dns;

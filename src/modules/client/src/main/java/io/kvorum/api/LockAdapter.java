@@ -1,0 +1,90 @@
+package io.kvorum.api;
+
+import io.kvorum.recipe.KvLock;
+import io.kvorum.runtime.Unlockable;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Adapts a {@link KvLock} for use on application threads. */
+final class LockAdapter implements FencedLock, Unlockable {
+    private final String name;
+    private final KvLock lock;
+    private final CallRunner caller;
+    private final CompletableFuture<String> lost = new CompletableFuture<>();
+    private final Runnable atClientClose;
+    private Release released;
+
+    LockAdapter(String name, KvLock lock, CallRunner caller) {
+        this.name = name;
+        this.lock = lock;
+        this.caller = caller;
+        this.atClientClose = () -> lose("The client was closed");
+        caller.atClose(atClientClose);
+        lock.lost().onSuccess(this::lose);
+    }
+
+    private void lose(String reason) {
+        if (caller.forget(atClientClose)) {
+            caller.callBack(() -> lost.complete(reason));
+        }
+    }
+
+    @Override
+    public long token() {
+        return lock.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !caller.isClosing() && lock.isHeld();
+    }
+
+    @Override
+    public CompletionStage<String> lost() {
+        return lost.copy();
+    }
+
+    @Override
+    public boolean extend(Duration lease, Duration atLeast) {
+        return caller.await(Call.write("extend", () -> lock.extend(lease, atLeast), done -> done));
+    }
+
+    @Override
+    public CompletionStage<Void> closeAsync() {
+        return release(lock::unlock).stage();
+    }
+
+    @Override
+    public void closeNow() {
+        release(lock::unlockNow).await();
+    }
+
+    /** Releases a lock that the application never got. */
+    @Override
+    public Future<Void> unlockNow() {
+        caller.forget(atClientClose);
+        return lock.unlockNow();
+    }
+
+    /** Only the first release counts, so that a close after {@link #closeNow} changes nothing. */
+    private synchronized Release release(Supplier<Future<Void>> unlock) {
+        if (released == null) {
+            caller.forget(atClientClose);
+            released = caller.release("unlock", name, unlock);
+        }
+        return released;
+    }
+
+    @Override
+    public void close() {
+        release(lock::unlock).await();
+    }
+
+    @Override
+    public String toString() {
+        return "FencedLock[name=" + name + ", token=" + token() + "]";
+    }
+}

@@ -1,0 +1,14 @@
+package io.kvorum.vertx.cluster;
+
+import io.vertx.core.Future;
+
+/** The time of the member's event loop. */
+interface LoopTimers {
+    /** With 0, succeeds once the tasks that are already queued have run. */
+    Future<Void> after(long millis);
+
+    long wallMillis();
+
+    /** Never jumps. Any thread may call it. */
+    long monotonicMillis();
+}
