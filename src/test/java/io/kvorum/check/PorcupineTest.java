@@ -306,4 +306,13 @@ class PorcupineTest {
 
         assertThatCode(() -> Porcupine.judge(List.of(register))).doesNotThrowAnyException();
     }
+
+    @Test
+    void repeat_that_was_replaced_at_once_may_have_been_read_but_does_not_return() {
+        Register.Call repeated = register.begin(Asked.put("a"));
+        call(Asked.READ, shown("a"));
+        call(Asked.put("b"), written("B"));
+        repeated.answered(written("\"none:1\""));
+        assertWrong(Asked.READ, shown("a"));
+    }
 }

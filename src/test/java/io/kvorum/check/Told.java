@@ -1,5 +1,8 @@
 package io.kvorum.check;
 
+import io.kvorum.version.Dot;
+import io.kvorum.request.ETags;
+import io.kvorum.version.Sibling;
 import io.kvorum.version.HybridTimestamp;
 
 /**
@@ -11,7 +14,9 @@ import io.kvorum.version.HybridTimestamp;
  * @param byClock whether that write may have gone without a round, so that its timestamp decides its place
  */
 public record Told(Outcome outcome, String value, String etag, HybridTimestamp timestamp, boolean byClock) {
-    public static final Told ABSENT = read(null, null);
+    private static final String REPLACED = ETags.of(new Sibling(Dot.NONE, HybridTimestamp.ZERO, null));
+
+public static final Told ABSENT = read(null, null);
     public static final Told UNKNOWN = new Told(Outcome.UNKNOWN, null, null, null, false);
     public static final Told NOTHING = new Told(Outcome.NOTHING, null, null, null, false);
 
@@ -30,8 +35,9 @@ public record Told(Outcome outcome, String value, String etag, HybridTimestamp t
         return new Told(Outcome.READ, value, etag, null, false);
     }
 
+    /** The answer to a repeat that was replaced at once does not name the ETag under which readers saw its first attempt. */
     public static Told written(String etag, HybridTimestamp timestamp, boolean byClock) {
-        return new Told(Outcome.WRITTEN, null, etag, timestamp, byClock);
+        return new Told(Outcome.WRITTEN, null, REPLACED.equals(etag) ? null : etag, timestamp, byClock);
     }
 
     public static Told conditionFailed(String standing) {

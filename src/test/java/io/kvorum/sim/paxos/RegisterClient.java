@@ -148,7 +148,7 @@ public final class RegisterClient {
         Sibling value = AnswerJson.onlyValue(answer.versioned());
         boolean takes = asked.verb() == Asked.Verb.TAKE;
         Told told = Told.written(
-                value == null || takes || value.dot().equals(Dot.NONE) ? null : ETags.of(value),
+                value == null || takes ? null : ETags.of(value),
                 answer.timestamp(),
                 !answer.versioned().isReserved());
         return takes || asked.verb() == Asked.Verb.ADD
