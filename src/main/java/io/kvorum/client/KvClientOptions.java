@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -189,104 +190,32 @@ public record KvClientOptions(
 
     /** Sets the timeout for requests that do not set their own. */
     public KvClientOptions timeout(Duration limit) {
-        return new KvClientOptions(
-                endpoints,
-                limit,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.timeout = limit);
     }
 
     /** Sets the timeout for opening a connection. */
     public KvClientOptions connectTimeout(Duration limit) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                limit,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.connectTimeout = limit);
     }
 
     /** Sets how long an endpoint is tried last after its first failure. */
     public KvClientOptions backoff(Duration first) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                first,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.backoff = first);
     }
 
     /** Sets the maximum number of connections per endpoint. */
     public KvClientOptions connections(int most) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                most,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.connections = most);
     }
 
     /** Sets the maximum number of requests waiting for a connection, per endpoint. */
     public KvClientOptions waitQueue(int most) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                most,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.waitQueue = most);
     }
 
     /** Sets the maximum size of a response, in bytes. */
     public KvClientOptions maxAnswerBytes(int most) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                most,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.maxAnswerBytes = most);
     }
 
     /**
@@ -294,19 +223,7 @@ public record KvClientOptions(
      * deadline and failover. A node's log and HTTP metrics count a batch as one {@code POST /kv}.
      */
     public KvClientOptions batching(boolean on) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                on,
-                routeByKey,
-                retryWrites,
-                discover);
+        return with(copy -> copy.batching = on);
     }
 
     /**
@@ -314,19 +231,7 @@ public record KvClientOptions(
      * watches are then spread over the nodes. Otherwise calls prefer the first endpoint.
      */
     public KvClientOptions routeByKey(boolean on) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                on,
-                retryWrites,
-                discover);
+        return with(copy -> copy.routeByKey = on);
     }
 
     /**
@@ -335,19 +240,7 @@ public record KvClientOptions(
      * level 6, with siblings, or with one connection, where a retry could overtake later calls.
      */
     public KvClientOptions retryWrites(boolean on) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                on,
-                discover);
+        return with(copy -> copy.retryWrites = on);
     }
 
     /**
@@ -356,19 +249,7 @@ public record KvClientOptions(
      * any endpoint uses HTTPS, so do all members. Combine this with {@link #routeByKey} to send each key to one of its replicas.
      */
     public KvClientOptions discover(boolean on) {
-        return new KvClientOptions(
-                endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                credentials,
-                batching,
-                routeByKey,
-                retryWrites,
-                on);
+        return with(copy -> copy.discover = on);
     }
 
     /** Trusts the CAs in the given PEM file instead of those of the JDK. The file is read when a client is created. */
@@ -421,19 +302,40 @@ public record KvClientOptions(
 
     /** Replaces all credentials, for example with those of other options. */
     public KvClientOptions credentials(Credentials all) {
+        return with(copy -> copy.credentials = all);
+    }
+
+    private KvClientOptions with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new KvClientOptions(
                 endpoints,
-                timeout,
-                connectTimeout,
-                backoff,
-                connections,
-                waitQueue,
-                maxAnswerBytes,
-                all,
-                batching,
-                routeByKey,
-                retryWrites,
-                discover);
+                copy.timeout,
+                copy.connectTimeout,
+                copy.backoff,
+                copy.connections,
+                copy.waitQueue,
+                copy.maxAnswerBytes,
+                copy.credentials,
+                copy.batching,
+                copy.routeByKey,
+                copy.retryWrites,
+                copy.discover);
+    }
+
+    /** The options that have setters, while one of them is changed. */
+    private final class Copy {
+        Duration timeout = timeout();
+        Duration connectTimeout = connectTimeout();
+        Duration backoff = backoff();
+        int connections = connections();
+        int waitQueue = waitQueue();
+        int maxAnswerBytes = maxAnswerBytes();
+        Credentials credentials = credentials();
+        boolean batching = batching();
+        boolean routeByKey = routeByKey();
+        boolean retryWrites = retryWrites();
+        boolean discover = discover();
     }
 
     /** Checks that a timeout is at least 1 ms, or null for the default. */
