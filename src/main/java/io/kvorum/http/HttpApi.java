@@ -2,9 +2,6 @@ package io.kvorum.http;
 
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.cluster.Incarnations;
-import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -16,6 +13,7 @@ import io.kvorum.http.batch.BatchRoutes;
 import io.kvorum.http.cluster.ClusterRoutes;
 import io.kvorum.http.cluster.ExplainRoutes;
 import io.kvorum.http.cluster.QuotaRoutes;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.guard.Guard;
 import io.kvorum.http.health.HealthRoutes;
 import io.kvorum.http.health.HealthSource;
@@ -32,8 +30,6 @@ import io.kvorum.http.watch.UnsentEvents;
 import io.kvorum.http.watch.WatchRoutes;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
-import io.kvorum.replication.Layout;
-import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestRules;
 import io.kvorum.runtime.VertxScheduler;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -70,12 +66,7 @@ public final class HttpApi {
 
     /**
      * @param bus the bus to this loop's coordinator
-     * @param readGate decides for which keys this node may serve reads
      * @param serving the serving check, shared by all servers of the node
-     * @param topology the current topology, null until the node knows it; queried on every internal call
-     * @param layout the current layout, null until the node knows it
-     * @param incarnations this node's incarnation and those known of other nodes, null until the node knows them
-     * @param levels the levels that this node supports and uses, null until the node knows them
      * @param taken the calls that the node has already accepted, shared by all servers of the node
      * @param load the combined load of all servers of the node
      * @param access the access control state, shared by all servers of the node
@@ -88,12 +79,8 @@ public final class HttpApi {
             Clock clock,
             PrometheusMeterRegistry meters,
             HealthSource health,
-            ReadGate readGate,
+            PublishedState published,
             ServingCheck serving,
-            Supplier<Topology> topology,
-            Supplier<Layout> layout,
-            Supplier<Incarnations> incarnations,
-            Supplier<Levels> levels,
             TakenCalls taken,
             ServerLoad load,
             AccessControl access,
@@ -104,7 +91,7 @@ public final class HttpApi {
         this.connections = new Connections(
                 load, config.http().idleTimeoutMs(), config.quorum().timeoutMs(), scheduler);
         Admission admission = load.admission().onLoop(scheduler);
-        Guard guard = new Guard(config, access, topology, clock);
+        Guard guard = new Guard(config, access, published::topology, clock);
         this.exchanges =
                 new Exchanges(config, clock, scheduler, health, meters, connections.reserved(), admission, guard);
         this.unreadable = exchanges.path("(unreadable)", Audience.PROBES);
@@ -112,7 +99,7 @@ public final class HttpApi {
         this.watches = new WatchGateway(bus, gateway, clock, scheduler, load.connectedFollowers());
         // An unsent event is in memory twice: as an object, and encoded.
         UnsentEvents unsent = new UnsentEvents(() -> admission.bodies().limit() / 2 / load.servers(), clock);
-        PeerGate gate = new PeerGate(bus, currentConfig, topology, layout, incarnations, levels);
+        PeerGate gate = new PeerGate(bus, currentConfig, published);
         Consumer<String> pinged = caller -> serving.pinged(caller, health.status());
         this.router = new ApiRouter(
                 vertx,
@@ -124,17 +111,8 @@ public final class HttpApi {
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs()),
                 new ExplainRoutes(gateway, rules),
                 new QuotaRoutes(config.node().id(), health::quotas),
-                new InternalRoutes(bus, rules, config, gate, readGate, taken, topology, clock, pinged),
-                new HealthRoutes(
-                        bus,
-                        config,
-                        health,
-                        readGate,
-                        serving,
-                        topology,
-                        layout,
-                        () -> scraped(vertx, meters),
-                        version),
+                new InternalRoutes(bus, rules, config, gate, published, taken, clock, pinged),
+                new HealthRoutes(bus, config, health, published, serving, () -> scraped(vertx, meters), version),
                 new ConsoleRoutes(config.http().console()));
     }
 

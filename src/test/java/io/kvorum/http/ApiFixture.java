@@ -21,6 +21,7 @@ import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.gateway.Admission;
 import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.http.internal.TakenCalls;
@@ -163,6 +164,32 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 return 1234;
             }
         };
+        PublishedState published = new PublishedState() {
+            @Override
+            public ReadGate readGate() {
+                return readGate;
+            }
+
+            @Override
+            public Topology topology() {
+                return topology;
+            }
+
+            @Override
+            public Layout layout() {
+                return null;
+            }
+
+            @Override
+            public Incarnations incarnations() {
+                return incarnations;
+            }
+
+            @Override
+            public Levels levels() {
+                return levels;
+            }
+        };
         return new HttpApi(
                 vertx,
                 new NodeBus(new VertxBus(vertx), NODE),
@@ -170,12 +197,8 @@ public final class ApiFixture extends VerticleBase implements AutoCloseable {
                 clock,
                 meters,
                 health,
-                readGate,
+                published,
                 serving,
-                () -> topology,
-                () -> null,
-                () -> incarnations,
-                () -> levels,
                 taken,
                 load,
                 access,

@@ -3,9 +3,6 @@ package io.kvorum.http;
 import io.kvorum.access.Caller;
 import io.kvorum.bus.ConfiguredRules;
 import io.kvorum.bus.NodeBus;
-import io.kvorum.cluster.Incarnations;
-import io.kvorum.cluster.Levels;
-import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
@@ -14,6 +11,7 @@ import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.ApiHandler;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.Problems;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.exchange.QueryParameters;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.http.internal.InternalRoutes;
@@ -23,8 +21,6 @@ import io.kvorum.http.server.BodyLines;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.PeerCalls;
-import io.kvorum.replication.Layout;
-import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestRules;
 import io.vertx.core.Future;
@@ -49,19 +45,15 @@ public final class InternalCalls {
             NodeBus bus,
             Supplier<KvorumConfig> currentConfig,
             Clock clock,
-            ReadGate readGate,
-            Supplier<Topology> topology,
-            Supplier<Layout> layout,
-            Supplier<Incarnations> incarnations,
-            Supplier<Levels> levels,
+            PublishedState published,
             Supplier<HealthSource.Status> status) {
         this.clock = clock;
         this.status = status;
         KvorumConfig config = currentConfig.get();
         RequestRules rules = ConfiguredRules.of(config);
-        PeerGate gate = new PeerGate(bus, currentConfig, topology, layout, incarnations, levels);
+        PeerGate gate = new PeerGate(bus, currentConfig, published);
         InternalRoutes internal =
-                new InternalRoutes(bus, rules, config, gate, readGate, new TakenCalls(), topology, clock, caller -> {});
+                new InternalRoutes(bus, rules, config, gate, published, new TakenCalls(), clock, caller -> {});
         ClusterRoutes cluster =
                 new ClusterRoutes(bus, rules, gate, config.quorum().maxTimeoutMs());
         PeerCalls.all()

@@ -8,12 +8,12 @@ import io.kvorum.bus.StorageMessages.GetStats;
 import io.kvorum.bus.StorageMessages.Stats;
 import io.kvorum.cluster.ClusterId;
 import io.kvorum.cluster.NodeHealth;
-import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Answer;
 import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.json.JsonBytes;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
@@ -45,8 +45,7 @@ public final class HealthRoutes {
     private final HealthSource health;
     private final ReadGate readGate;
     private final ServingCheck serving;
-    private final Supplier<Topology> topology;
-    private final Supplier<Layout> layout;
+    private final PublishedState published;
     private final Supplier<Future<String>> scrape;
     private final String version;
 
@@ -54,25 +53,22 @@ public final class HealthRoutes {
             NodeBus bus,
             KvorumConfig config,
             HealthSource health,
-            ReadGate readGate,
+            PublishedState published,
             ServingCheck serving,
-            Supplier<Topology> topology,
-            Supplier<Layout> layout,
             Supplier<Future<String>> scrape,
             String version) {
         this.bus = bus;
         this.config = config;
         this.health = health;
-        this.readGate = readGate;
+        this.readGate = published.readGate();
         this.serving = serving;
-        this.topology = topology;
-        this.layout = layout;
+        this.published = published;
         this.scrape = scrape;
         this.version = version;
     }
 
     public Future<Answer> live(Exchange exchange) {
-        Optional.ofNullable(topology.get())
+        Optional.ofNullable(published.topology())
                 .flatMap(ClusterId::of)
                 .ifPresent(id -> exchange.putHeader(ClusterId.HEADER, id));
         return Future.succeededFuture(Answer.json(LIVE));
@@ -128,7 +124,7 @@ public final class HealthRoutes {
 
     private byte[] json(Stats stats, ClusterView cluster) {
         HealthSource.Status status = health.status();
-        Layout inForce = layout.get();
+        Layout inForce = published.layout();
         QuorumSpec quorum = inForce == null ? config.quorum().spec() : inForce.spec();
         return JsonBytes.line(json -> {
             json.writeStringField("status", status.wireName());

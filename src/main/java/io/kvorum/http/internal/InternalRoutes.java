@@ -19,6 +19,7 @@ import io.kvorum.http.exchange.ApiHandler;
 import io.kvorum.http.exchange.Exchange;
 import io.kvorum.http.exchange.JsonBodies;
 import io.kvorum.http.exchange.MediaType;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.exchange.RequestKeys;
 import io.kvorum.port.Clock;
 import io.kvorum.protocol.Answerer.ByPart;
@@ -42,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The routes under {@code /internal/}, which serve the calls between nodes that {@link PeerCalls} defines. */
 public final class InternalRoutes {
@@ -56,7 +56,7 @@ public final class InternalRoutes {
     private final LimitsConfig limits;
     private final PeerGate gate;
     private final ReadGate readGate;
-    private final Supplier<Topology> topology;
+    private final PublishedState published;
     private final Clock clock;
     /** Receives the id of each node whose ping was answered; null for a caller that is not a node. */
     private final Consumer<String> pinged;
@@ -68,9 +68,8 @@ public final class InternalRoutes {
             RequestRules rules,
             KvorumConfig config,
             PeerGate gate,
-            ReadGate readGate,
+            PublishedState published,
             TakenCalls taken,
-            Supplier<Topology> topology,
             Clock clock,
             Consumer<String> pinged) {
         this.bus = bus;
@@ -78,9 +77,9 @@ public final class InternalRoutes {
         this.config = config;
         this.limits = config.limits();
         this.gate = gate;
-        this.readGate = readGate;
+        this.readGate = published.readGate();
         this.taken = taken;
-        this.topology = topology;
+        this.published = published;
         this.clock = clock;
         this.pinged = pinged;
         this.byHand = Map.of(
@@ -184,7 +183,7 @@ public final class InternalRoutes {
         }
         PeerGate.requireTime(exchange, deadline);
         String sender = exchange.header(InternalHeaders.NODE);
-        Topology members = topology.get();
+        Topology members = published.topology();
         String self = config.node().id();
         if (members.hasApplied(self) && !members.isReplica(self)) {
             KvorumException refusal = new KvorumException(
@@ -281,7 +280,7 @@ public final class InternalRoutes {
         long deadline = gate.enter(exchange, false);
         gate.tellPlacement(exchange);
         return gate.heard(exchange, deadline)
-                .map(heard -> Answer.json(topology.get().toJson()));
+                .map(heard -> Answer.json(published.topology().toJson()));
     }
 
     private Future<Answer> ping(Exchange exchange) {

@@ -19,6 +19,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.exchange.Exchange;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.Layout;
@@ -62,10 +63,7 @@ public final class PeerGate {
     private final boolean isNGiven;
     private final long defaultMillis;
     private final long maxMillis;
-    private final Supplier<Topology> topology;
-    private final Supplier<Layout> layout;
-    private final Supplier<Incarnations> incarnations;
-    private final Supplier<Levels> levels;
+    private final PublishedState published;
     private final String version = BuildVersion.read();
     private Topology known;
     private String knownEpoch = "";
@@ -85,20 +83,10 @@ public final class PeerGate {
 
     /**
      * Creates the gate.
-     * @param currentConfig the configuration, whose {@code conflicts} a new node may still adopt from its cluster
      *
-     * @param topology the current topology; null until the node knows it
-     * @param layout the current layout; null until the node knows it
-     * @param incarnations this node's incarnation and those known of other nodes; null until the node knows them
-     * @param levels the levels that this node supports and uses; null until the node knows them
+     * @param currentConfig the configuration, whose {@code conflicts} a new node may still adopt from its cluster
      */
-    public PeerGate(
-            NodeBus bus,
-            Supplier<KvorumConfig> currentConfig,
-            Supplier<Topology> topology,
-            Supplier<Layout> layout,
-            Supplier<Incarnations> incarnations,
-            Supplier<Levels> levels) {
+    public PeerGate(NodeBus bus, Supplier<KvorumConfig> currentConfig, PublishedState published) {
         KvorumConfig config = currentConfig.get();
         this.currentConfig = currentConfig;
         this.bus = bus;
@@ -107,12 +95,9 @@ public final class PeerGate {
         this.founding = config.cluster();
         this.configured = config.placement();
         this.isNGiven = config.quorum().isNGiven();
-        this.layout = layout;
+        this.published = published;
         this.defaultMillis = config.quorum().peerTimeoutMs();
         this.maxMillis = config.quorum().maxTimeoutMs();
-        this.topology = topology;
-        this.incarnations = incarnations;
-        this.levels = levels;
     }
 
     /**
@@ -172,7 +157,7 @@ public final class PeerGate {
 
     /** Whether this node may send the formats of the given level. */
     boolean uses(Level level) {
-        Levels own = levels.get();
+        Levels own = published.levels();
         return own != null && own.own().uses() >= level.number();
     }
 
@@ -184,7 +169,7 @@ public final class PeerGate {
     /** Adds the current topology to the response headers. */
     @SuppressWarnings("ReferenceEquality") // a changed topology is a new object, and comparing contents would be costly
     void tellTopology(Exchange exchange) {
-        Topology current = topology.get();
+        Topology current = published.topology();
         if (current != known) {
             known = current;
             knownEpoch = Long.toString(current.epoch());
@@ -201,7 +186,7 @@ public final class PeerGate {
 
     /** This node's incarnation, available once a call has passed {@link #enter}. */
     String incarnation() {
-        return incarnations.get().ownText();
+        return published.incarnations().ownText();
     }
 
     private boolean isMemberOfAny() {
@@ -215,14 +200,14 @@ public final class PeerGate {
      * node itself, or a duplicate that must not run.
      */
     private void tellIncarnations(Exchange exchange) {
-        Incarnations told = incarnations.get();
+        Incarnations told = published.incarnations();
         String caller = exchange.header(NODE);
         if (told == null || caller == null) {
             return;
         }
         // A new node reports its levels too, because the founders of a cluster start at the level that they all
         // support.
-        exchange.putHeader(LEVEL, levels.get().ownText());
+        exchange.putHeader(LEVEL, published.levels().ownText());
         if (!(isMemberOfAny() || caller.equals(node))) {
             return;
         }
@@ -248,11 +233,11 @@ public final class PeerGate {
      * @throws KvorumException FOREIGN_CLUSTER, or NOT_READY while this node starts
      */
     public void requireLevelOfNewcomer(Exchange exchange) {
-        Levels own = levels.get();
+        Levels own = published.levels();
         if (own == null || exchange.header(NODE) == null) {
             return;
         }
-        Topology members = topology.get();
+        Topology members = published.topology();
         if (members == null) {
             throw notReady();
         }
@@ -268,7 +253,7 @@ public final class PeerGate {
      * older member list.
      */
     private void requireLevelInUse(Exchange exchange) {
-        Levels own = levels.get();
+        Levels own = published.levels();
         String said = exchange.header(LEVEL);
         boolean isGood = own == null || own.own().uses() == 1 || (said != null && said.equals(goodLevels));
         if (!isGood && exchange.header(NODE) != null) {
@@ -315,13 +300,13 @@ public final class PeerGate {
 
     /** The placement that currently assigns replicas to this node's keys. */
     Placement placement() {
-        Layout inForce = layout.get();
+        Layout inForce = published.layout();
         return inForce == null ? configured : inForce.ring().placement();
     }
 
     /** Like {@link Placement#rangesOf}, but without building a ring if these are the current members. */
     KeyRanges rangesOf(String replica, RingMembers members) {
-        Layout inForce = layout.get();
+        Layout inForce = published.layout();
         return inForce != null && inForce.ring().members().equals(members)
                 ? inForce.ring().rangesOf(replica)
                 : placement().rangesOf(replica, members);
@@ -333,8 +318,8 @@ public final class PeerGate {
      */
     @SuppressWarnings("ReferenceEquality") // a changed layout is a new object, and comparing contents would be costly
     private boolean agrees(String theirs, Exchange exchange) {
-        Topology members = topology.get();
-        Layout inForce = layout.get();
+        Topology members = published.topology();
+        Layout inForce = published.layout();
         if (inForce == comparedWith && theirs.equals(goodPlacement)) {
             return true;
         }
@@ -362,8 +347,8 @@ public final class PeerGate {
      * other quorums.
      */
     private boolean tellsN(Topology members) {
-        Levels own = levels.get();
-        Layout inForce = layout.get();
+        Levels own = published.levels();
+        Layout inForce = published.layout();
         if (own == null
                 || inForce == null
                 || !inForce.spec().equals(QuorumSpec.majoritiesOf(inForce.spec().n()))) {
@@ -377,7 +362,7 @@ public final class PeerGate {
 
     /** Adds this node's placement to the response, so that a joining node can adopt its N. */
     void tellPlacement(Exchange exchange) {
-        if (tellsN(topology.get())) {
+        if (tellsN(published.topology())) {
             exchange.putHeader(PLACEMENT, placement().toString());
         }
     }
@@ -389,7 +374,7 @@ public final class PeerGate {
     private String placementsDiffer(String theirs, String callerOrNull) {
         String caller = callerOrNull == null ? "the sender" : callerOrNull;
         String placement = placement().toString();
-        Topology members = topology.get();
+        Topology members = published.topology();
         boolean alone = members != null && members.members().size() == 1;
         boolean isNew = members != null && callerOrNull != null && !members.isMember(callerOrNull);
         return "Replication settings differ: " + node + " has " + placement + ", but " + caller + " has " + theirs
@@ -457,7 +442,7 @@ public final class PeerGate {
     Future<Void> heard(Exchange exchange, long deadlineNanos) {
         String caller = exchange.header(NODE);
         String incarnation = exchange.header(INCARNATION);
-        Incarnations told = incarnations.get();
+        Incarnations told = published.incarnations();
         if (caller == null || incarnation == null || told == null) {
             return AT_ONCE;
         }
@@ -476,7 +461,7 @@ public final class PeerGate {
 
     private Future<Void> hear(Exchange exchange, String caller, String incarnation, long deadlineNanos) {
         hearLevels(exchange, caller);
-        if (incarnations.get().agree(caller, incarnation, exchange.header(KNOWS))) {
+        if (published.incarnations().agree(caller, incarnation, exchange.header(KNOWS))) {
             return AT_ONCE;
         }
         Hear hear = new Hear(caller, incarnation, exchange.header(KNOWS));
@@ -490,7 +475,7 @@ public final class PeerGate {
     private void hearLevels(Exchange exchange, String caller) {
         String said = exchange.header(LEVEL);
         String digest = exchange.header(TOPOLOGY);
-        if (!levels.get().agree(caller, said) && known.digest().equals(digest)) {
+        if (!published.levels().agree(caller, said) && known.digest().equals(digest)) {
             bus.ask(new HearLevels(caller, said, digest), defaultMillis);
         }
     }

@@ -5,6 +5,7 @@ import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.NodeHealth;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.status.OldFilesStatus;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.ServingCheck;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.transfer.ReadGate;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  * layout are published only after the read gate has been updated. A thread that sees the topology therefore never finds
  * the gate open for keys that this node has yet to receive.
  */
-public final class NodeView {
+public final class NodeView implements PublishedState {
     private final String node;
     private final ReadGate readGate;
     private final ServingCheck serving;
@@ -44,7 +45,7 @@ public final class NodeView {
         this.serving = new ServingCheck(node, readGate, () -> topology);
     }
 
-    /** Returns the gate that tells for which keys this node may serve reads. */
+    @Override
     public ReadGate readGate() {
         return readGate;
     }
@@ -98,26 +99,22 @@ public final class NodeView {
                 || (known != null && (known.isJoining(node) || known.layout().isMoving()));
     }
 
-    /** Returns the current topology, or null until it is known. */
+    @Override
     public Topology topology() {
         return topology;
     }
 
-    /**
-     * Returns the current layout, or null until it is known. It is never older than a {@link #topology} read earlier.
-     */
+    @Override
     public Layout layout() {
         return layout;
     }
 
-    /** Returns this node's incarnation and those that it knows of other nodes, or null until they are known. */
+    @Override
     public Incarnations incarnations() {
         return incarnations;
     }
 
-    /**
-     * Returns the protocol levels of this node and those that it knows of other nodes, or null until they are known.
-     */
+    @Override
     public Levels levels() {
         return levels;
     }

@@ -8,14 +8,17 @@ import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages.Slice;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
+import io.kvorum.cluster.Levels;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.http.InternalCalls;
+import io.kvorum.http.exchange.PublishedState;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.peer.Wire;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.TransferCodec;
+import io.kvorum.replication.Layout;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.transfer.ReadGate;
 import io.kvorum.replication.transfer.TransferRequest;
@@ -52,16 +55,34 @@ class TransferRoutesTest {
                 throw new UnsupportedOperationException("Only the routes ask here");
             }
         };
+        PublishedState published = new PublishedState() {
+            @Override
+            public ReadGate readGate() {
+                return readGate;
+            }
+
+            @Override
+            public Topology topology() {
+                return TOPOLOGY;
+            }
+
+            @Override
+            public Layout layout() {
+                return null;
+            }
+
+            @Override
+            public Incarnations incarnations() {
+                return incarnations;
+            }
+
+            @Override
+            public Levels levels() {
+                return ForgottenLevels.first("node1");
+            }
+        };
         InternalCalls node = new InternalCalls(
-                new NodeBus(empty, "node1"),
-                () -> CONFIG,
-                new ManualClock(),
-                readGate,
-                () -> TOPOLOGY,
-                () -> null,
-                () -> incarnations,
-                () -> ForgottenLevels.first("node1"),
-                () -> HealthSource.Status.UP);
+                new NodeBus(empty, "node1"), () -> CONFIG, new ManualClock(), published, () -> HealthSource.Status.UP);
         TransferRequest request = new TransferRequest("node2", Rings.members("node1", "node2"), Rings.members(), 0);
         Map<String, String> headers =
                 Map.of(InternalHeaders.CLUSTER, CONFIG.cluster().name(), InternalHeaders.NODE, "node2");

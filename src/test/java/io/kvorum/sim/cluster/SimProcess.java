@@ -113,16 +113,7 @@ public final class SimProcess {
                 () -> Long.MAX_VALUE,
                 busy);
         this.view = new NodeView(config.node().id());
-        this.calls = new InternalCalls(
-                busOfAnyServer(),
-                conflicts::config,
-                clock,
-                view.readGate(),
-                view::topology,
-                view::layout,
-                view::incarnations,
-                view::levels,
-                () -> status);
+        this.calls = new InternalCalls(busOfAnyServer(), conflicts::config, clock, view, () -> status);
     }
 
     /** Where there are front loops, they have the HTTP servers. */
