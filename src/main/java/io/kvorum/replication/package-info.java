@@ -14,6 +14,9 @@
  *
  * <p>Everything here is single-threaded: it is called on, and calls back on, the coordinator's event loop.
  *
+ * <p>Background work gets a {@link io.kvorum.replication.BackgroundContext}, and stops when its
+ * {@link io.kvorum.replication.Scope} closes. A pass, search or pull that can be abandoned earlier runs in a child scope.
+ *
  * <h2>Memory for peers that are down</h2>
  *
  * <p>These limits are shared by all peers that are down or frozen. The <em>backlog limit</em> is half of a loop's

@@ -317,11 +317,11 @@ final class MoveMutants {
                             "A removal that has waited for the disk lands after the node has become a member.")
                     .in(
                             "replication/moves/JoinerReset.java",
-                            "ports.remove(held, isOutsider)",
-                            "ports.remove(held, () -> true)")
+                            "storage.remove(held, isOutsider)",
+                            "storage.remove(held, () -> true)")
                     .caughtByTest("replication.moves.JoinerResetTest", "the list must change during one read"),
             Mutant.of("reset-is-not-durable", "A crash brings back the records that a joining node has dropped.")
-                    .in("replication/moves/JoinerReset.java", "ports.persistRemovals()", "Future.succeededFuture()")
+                    .in("replication/moves/JoinerReset.java", "storage.persistRemovals()", "Future.succeededFuture()")
                     .caughtByTest(
                             "sim.moves.JoinerResetSchedulesTest#reset_continues_after_a_restart_and_no_power_loss_brings_its_records_back",
                             "the power must fail just after the next move has begun"),

@@ -43,7 +43,7 @@ final class PurgeMutants {
                             SCHEDULES + "receipts_are_stripped_once_no_request_can_be_repeated",
                             "mutants are run without conditional writes"),
             Mutant.of("no-early-purge", "A full node keeps its tombstones for the whole retention.")
-                    .in("replication/purge/EarlyPurge.java", "isShort && !stopped", "false")
+                    .in("replication/purge/EarlyPurge.java", "!prefixes.isEmpty()", "false")
                     .caughtByTest(
                             SCHEDULES + "tombstones_leave_a_full_memory_within_three_minutes_by_default",
                             "simulated nodes get more memory in the end"),

@@ -33,7 +33,7 @@ final class RepairMutants {
                     .in("node/storage/StorageService.java", "store.divideDigestsAt(get.borders());", "")
                     .caughtByTest(RESTARTS, ONLY_COST),
             Mutant.of("sections-not-split", "All records of a differing section are fetched.")
-                    .in("replication/digest/Differences.java", "stopped || !pays", "true")
+                    .in("replication/digest/Differences.java", "!pays", "true")
                     .caughtByTest(SCHEDULES, ONLY_COST),
             Mutant.of("long-outage-not-narrowed", "A search that fills a batch compares all its records one by one.")
                     .in(BUCKETS, "batch.width() == 1", "batch.width() == 1 || batch.count() == Buckets.MAX_COUNT")
@@ -87,7 +87,7 @@ final class RepairMutants {
                     .in(PROGRESS, "copies == 0 && !isComparing && ", "copies == 0 && ")
                     .caughtByTest(TRANSFERS + "node_on_old_files_fetches_only_what_it_missed", ONLY_COST),
             Mutant.of("differences-not-fetched", "A transfer ends with the copy from one source.")
-                    .in(PULL, "stopped || differing.isEmpty()", "true")
+                    .in(PULL, "differing.isEmpty()", "true")
                     .caughtByTest(
                             TRANSFERS + "what_only_one_source_holds_arrives",
                             "anti-entropy mostly brings the rest in time"),

@@ -90,7 +90,7 @@ final class ReservedPurgeMutants {
                             "A node that has left keeps its reserved keys, and comes back with them.")
                     .in(
                             "replication/paxos/voters/VoterMonitor.java",
-                            "now.lists().releases(host.id(), next.lists())",
+                            "now.lists().releases(settings.self(), next.lists())",
                             "false")
                     .caughtByTest(
                             SCHEDULES + "node_that_left_and_comes_back_with_its_files_brings_no_purged_key_back",

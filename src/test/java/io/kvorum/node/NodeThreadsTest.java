@@ -13,10 +13,12 @@ import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.Membership;
@@ -136,16 +138,13 @@ class NodeThreadsTest {
                     new ReplicationPorts(new ManualReplicas(), time.clock(), time.scheduler(), new RecordedEvents());
             RecordWalk nothing = (wanted, cursor) -> Future.succeededFuture(new RecordWalk.Page(List.of(), null));
             antiEntropy = new AntiEntropy(
-                    settings,
-                    ports,
+                    new BackgroundContext(settings, ports, new RecordedTasks(), new Scope(time.scheduler())),
                     nothing,
                     new Differences.Ports(
                             settings.self(),
                             (node, buckets) -> Future.failedFuture("not asked"),
                             (node, request) -> Future.failedFuture("not asked"),
-                            ports.scheduler(),
                             settings.busy().sections()),
-                    new RecordedTasks(),
                     membership::ring);
             membership.addListener(antiEntropy);
             hintedHandoff = new HintedHandoff(

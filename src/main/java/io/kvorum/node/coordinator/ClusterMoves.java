@@ -17,29 +17,24 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.peer.Peers;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.quorum.QuorumSpec;
-import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.moves.MovePorts;
 import io.kvorum.replication.moves.Moves;
-import io.kvorum.replication.purge.BulkRemoval;
-import io.kvorum.replication.walk.RecordWalk;
-import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.text.NodeNames;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The adapter that connects {@link Moves} (layout changes) to this node's storage, its logging and the other nodes.
+ * The adapter that connects {@link Moves} (layout changes) to this node's logging and the other nodes.
  * Used on the coordinator's loop.
  */
 final class ClusterMoves implements MovePorts, TopologyListener {
@@ -47,16 +42,13 @@ final class ClusterMoves implements MovePorts, TopologyListener {
 
     private final KvorumConfig config;
     private final NodeBus bus;
-    private final OwnStorage storage;
     private final Peers peers;
     private final Runnable wakeVoters;
     private ElectedLayout logged;
 
-    ClusterMoves(
-            KvorumConfig config, Topology topology, NodeBus bus, OwnStorage storage, Peers peers, Runnable wakeVoters) {
+    ClusterMoves(KvorumConfig config, Topology topology, NodeBus bus, Peers peers, Runnable wakeVoters) {
         this.config = config;
         this.bus = bus;
-        this.storage = storage;
         this.peers = peers;
         this.wakeVoters = wakeVoters;
         this.logged = topology.layout();
@@ -182,31 +174,6 @@ final class ClusterMoves implements MovePorts, TopologyListener {
         return node.id().equals(config.node().id())
                 ? bus.ask(new StatusMessages.GetStatus(), config.quorum().peerTimeoutMs())
                 : peers.ask(node, PeerCalls.STATUS, null);
-    }
-
-    @Override
-    public Future<RecordWalk.Page> walk(String cursor) {
-        return storage.walk(key -> true, cursor);
-    }
-
-    @Override
-    public Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed) {
-        return storage.remove(held, isAllowed);
-    }
-
-    @Override
-    public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed) {
-        return storage.beginBulkRemoval(ranges, isAllowed);
-    }
-
-    @Override
-    public Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request) {
-        return storage.removeNext(request);
-    }
-
-    @Override
-    public Future<Void> persistRemovals() {
-        return storage.persistRemovals();
     }
 
     @Override

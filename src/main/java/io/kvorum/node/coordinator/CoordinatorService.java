@@ -18,6 +18,7 @@ import io.kvorum.peer.Peers;
 import io.kvorum.peer.Wire;
 import io.kvorum.port.Entropy;
 import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.BusyThresholds;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.Forwarder;
@@ -27,9 +28,9 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationListener;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
-import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.members.Membership;
@@ -63,7 +64,8 @@ public final class CoordinatorService {
     private final OwnStorage storage;
     private final ClusterMembers cluster;
     private final RunningTasks tasks;
-    private final Differences.Ports digests;
+    private final BackgroundContext context;
+    private final ClusterDigests digests;
     private final RangeTransfer transfer;
     private final Moves moves;
     private final ClusterViews views;
@@ -77,7 +79,6 @@ public final class CoordinatorService {
     private final ClusterWatches watches;
     private final HandlerTable clusterHandlers = new HandlerTable("The coordinator");
     private final List<Subsystem> subsystems;
-    private Scheduler.Cancellable nextTick = () -> {};
 
     /**
      * The coordinator's access to the outside world.
@@ -125,35 +126,35 @@ public final class CoordinatorService {
                 settings.self(), storage, others, key -> repair().openPromises().settle(key), view::quotas);
         ReplicationPorts replication =
                 new ReplicationPorts(replicas, ports.clock(), scheduler, listeners.replication());
+        context = new BackgroundContext(settings, replication, tasks, new Scope(scheduler));
         Backoff backoff = NodeOptions.peerRetries(ports.entropy());
         Hints hints = (node, record) -> repair().hintedHandoff().add(node, record);
         LargeReads largeReads = new LargeReads(settings.readBytes());
 
-        digests = digests(settings, others);
+        digests = new ClusterDigests(settings, members, storage, peers(), others);
         RangeTransfer.Ports pulls = transferPorts(starting, backoff, listeners);
         transfer = new RangeTransfer(settings, starting.quorum(), starting.settled(), view.readGate(), pulls);
         ClusterVoters voters = new ClusterVoters(members, storage, peers(), others, config.limits());
         ClusterMoves movePorts =
-                new ClusterMoves(config, starting.topology(), ports.bus(), storage, peers(), () -> paxos().voters()
+                new ClusterMoves(config, starting.topology(), ports.bus(), peers(), () -> paxos().voters()
                         .advance());
-        moves = new Moves(
-                new Moves.Host(settings.self(), config.quorum().isNGiven(), members, transfer, pulls),
-                movePorts,
-                replication);
+        moves = new Moves(context, config.quorum().isNGiven(), members, transfer, storage, movePorts);
         views = new ClusterViews(config, members.membership(), peers(), moves::status, transfer, ports.clock());
-        VoterMonitor.Host voter = voterHost(config, starting, settings, ports);
+        Placement placement =
+                new Placement(starting.quorum().n(), config.cluster().vnodes());
+        VoterMonitor.Host voter = new VoterMonitor.Host(placement, members, moves, ports.entropy());
         Forwarder forwarder = NodeOptions.forwarder(config, members.levels(), replication, ports.entropy());
-        Paxos.Shared shared = new Paxos.Shared(replication, view::layout, hints, largeReads, forwarder);
-        paxos = new Paxos(voter, starting.voter(), voters, shared);
+        Paxos.Shared shared = new Paxos.Shared(view::layout, hints, largeReads, forwarder);
+        paxos = new Paxos(context, voter, starting.voter(), voters, shared);
         coordinator = new Coordinator(settings, replication, view::layout, hints, paxos, largeReads, forwarder);
-        repair = repair(settings, replication, backoff);
+        repair = repair(backoff);
         formerReplicas = new FormerReplicas(settings.self(), starting, members, this::save);
-        oldFiles = new OldFiles(settings, replication, oldFilesHost());
-        purges = purges(settings, replication);
+        oldFiles = new OldFiles(context, oldFilesHost());
+        purges = new Purges(context, purgesHost(), repair.hintedHandoff(), oldFiles);
         requests = new RequestService(coordinator, paxos, members, storage, replication);
         ClusterWatches.Host followed = new ClusterWatches.Host(members, coordinator, storage, others, view::layout);
         watches = new ClusterWatches(settings, replication, followed, NodeOptions.watchBytes(config));
-        HealthMonitor health = new HealthMonitor(settings, view, peers(), watches(), scheduler);
+        HealthMonitor health = new HealthMonitor(context, view, peers(), watches());
         subsystems =
                 List.of(transfer, members, formerReplicas, repair, purges, oldFiles, moves, paxos, watches(), health);
         listenTo(members, movePorts);
@@ -166,13 +167,6 @@ public final class CoordinatorService {
         addOtherHandlers();
     }
 
-    private VoterMonitor.Host voterHost(
-            KvorumConfig config, StartingState starting, ReplicationSettings settings, Ports ports) {
-        Placement placement =
-                new Placement(starting.quorum().n(), config.cluster().vnodes());
-        return new VoterMonitor.Host(settings, placement, cluster.members(), moves, scheduler, ports.entropy());
-    }
-
     private void addOtherHandlers() {
         watches.addTo(clusterHandlers);
         new HomeService(paxos, repair, peers(), storage).addTo(clusterHandlers);
@@ -182,6 +176,9 @@ public final class CoordinatorService {
                 .on(CoordinatorMessages.GetPurgeStatus.class, get -> oldFiles.statuses()
                         .own())
                 .on(CoordinatorMessages.GetReceived.class, get -> oldFiles.received(get.key()))
+                .on(
+                        CoordinatorMessages.GetSharedDigests.class,
+                        get -> digests.sections(context.settings().self(), get.buckets()))
                 .on(CoordinatorMessages.GetBucketDigests.class, get -> storage.bucketDigests(get.request()))
                 .on(CoordinatorMessages.ListKeys.class, requests::list)
                 .on(CoordinatorMessages.ListHeld.class, requests::listHeld);
@@ -242,10 +239,7 @@ public final class CoordinatorService {
                 scheduler,
                 backoff,
                 listeners.transfer(),
-                source -> {
-                    TransferDigests both = new TransferDigests(source, digests.sections(), storage, peers());
-                    return new Differences.Ports(digests.self(), both, both, scheduler, digests.minSections());
-                },
+                digests::transferredFrom,
                 new CopyPositionsFile(
                         starting.copyPositions(),
                         positions -> storage.save(StateFile.COPY_POSITIONS, positions),
@@ -261,20 +255,16 @@ public final class CoordinatorService {
         Membership membership = members().membership();
         subsystems.forEach(subsystem -> subsystem.start(membership.topology(), membership.ring()));
         view.show(membership.topology(), membership.layout());
-        tickLater(timers.tickMillis());
-        return cluster.finishStart();
-    }
-
-    private void tickLater(long millis) {
-        nextTick = scheduler.after(millis, () -> {
+        context.scope().every(timers.tickMillis(), () -> {
             subsystems.forEach(Subsystem::tick);
-            tickLater(millis);
+            return Future.succeededFuture();
         });
+        return cluster.finishStart();
     }
 
     /** Stops the subsystems from starting new work. */
     public void stop() {
-        nextTick.cancel();
+        context.scope().close();
         subsystems.forEach(Subsystem::stop);
     }
 
@@ -323,20 +313,16 @@ public final class CoordinatorService {
         return repair;
     }
 
-    private Differences.Ports digests(ReplicationSettings settings, PeerReplicas others) {
-        ClusterDigests all = new ClusterDigests(settings, members(), storage, peers(), others);
-        clusterHandlers.on(
-                CoordinatorMessages.GetSharedDigests.class, get -> all.digests(settings.self(), get.buckets()));
-        return new Differences.Ports(
-                settings.self(), all, all, scheduler, settings.busy().sections());
-    }
-
-    private Repair repair(ReplicationSettings settings, ReplicationPorts ports, Backoff backoff) {
+    private Repair repair(Backoff backoff) {
         Membership membership = members().membership();
-        AntiEntropy antiEntropy = new AntiEntropy(settings, ports, storage::walk, digests, tasks, membership::ring);
+        AntiEntropy antiEntropy = new AntiEntropy(context, storage::walk, digests.served(), membership::ring);
         HintedHandoff hints = new HintedHandoff(
-                settings, ports, node -> membership.topology().isReplica(node), backoff, antiEntropy::missed);
-        return new Repair(antiEntropy, hints, new OpenPromises(scheduler, paxos::rewrite));
+                context.settings(),
+                context.ports(),
+                node -> membership.topology().isReplica(node),
+                backoff,
+                antiEntropy::missed);
+        return new Repair(antiEntropy, hints, new OpenPromises(context.scope(), paxos::rewrite));
     }
 
     public FormerReplicas formerReplicas() {
@@ -348,23 +334,16 @@ public final class CoordinatorService {
     }
 
     private OldFiles.Host oldFilesHost() {
-        return new OldFiles.Host(members(), formerReplicas, transfer, storage, peers(), heldDigests(), tasks);
-    }
-
-    /** These searches always narrow, because their callers have already found the store to be large. */
-    private Differences.Ports heldDigests() {
-        HeldDigests buckets = new HeldDigests(digests.self(), members().membership(), storage, peers());
-        return new Differences.Ports(digests.self(), digests.sections(), buckets, scheduler, 0);
+        return new OldFiles.Host(members(), formerReplicas, transfer, storage, peers(), digests.held());
     }
 
     public Purges purges() {
         return purges;
     }
 
-    private Purges purges(ReplicationSettings settings, ReplicationPorts ports) {
-        Purges.Host host = new Purges.Host(
-                members(), formerReplicas, transfer, paxos, coordinator, storage, peers(), heldDigests(), tasks);
-        return new Purges(settings, ports, host, repair.hintedHandoff(), oldFiles);
+    private Purges.Host purgesHost() {
+        return new Purges.Host(
+                members(), formerReplicas, transfer, paxos, coordinator, storage, peers(), digests.held());
     }
 
     public Watches watches() {

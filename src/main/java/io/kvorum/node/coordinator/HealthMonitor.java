@@ -5,9 +5,10 @@ import io.kvorum.cluster.Sickness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.node.state.NodeView;
 import io.kvorum.peer.Peers;
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.status.StorageHealth;
 import io.kvorum.replication.watch.Watches;
@@ -30,7 +31,7 @@ final class HealthMonitor implements Subsystem {
     private final NodeView view;
     private final Peers peers;
     private final Watches watches;
-    private final Scheduler scheduler;
+    private final Scope scope;
     /**
      * The consecutive checks needed to diagnose isolation. All peers also seem unresponsive after a pause of this node,
      * or while their disks are slow, so it takes several checks, with pings.
@@ -38,8 +39,8 @@ final class HealthMonitor implements Subsystem {
     private final long requiredChecks;
 
     private final StorageHealth storage = new StorageHealth();
-    /** Null while the next check waits for a tick. */
-    private Scheduler.Cancellable next;
+    /** False while the next check waits for a tick. */
+    private boolean isCheckScheduled;
 
     private boolean hasClients;
     /**
@@ -51,13 +52,14 @@ final class HealthMonitor implements Subsystem {
     private int silentChecks;
     private int downChecks;
 
-    HealthMonitor(ReplicationSettings settings, NodeView view, Peers peers, Watches watches, Scheduler scheduler) {
+    HealthMonitor(BackgroundContext context, NodeView view, Peers peers, Watches watches) {
+        ReplicationSettings settings = context.settings();
         this.self = settings.self();
         this.requiredChecks = 1 + settings.busy().silenceMillis() / StorageHealth.SAMPLE_MILLIS;
         this.view = view;
         this.peers = peers;
         this.watches = watches;
-        this.scheduler = scheduler;
+        this.scope = context.scope();
     }
 
     @Override
@@ -66,15 +68,8 @@ final class HealthMonitor implements Subsystem {
     @Override
     public void tick() {
         hasClients = view.health().pollRequests();
-        if (next == null) {
+        if (!isCheckScheduled) {
             check();
-        }
-    }
-
-    @Override
-    public void stop() {
-        if (next != null) {
-            next.cancel();
         }
     }
 
@@ -91,9 +86,10 @@ final class HealthMonitor implements Subsystem {
         if (confirmed != before) {
             changed(confirmed);
         }
-        next = hasClients || silentChecks > 0 || storage.needsSamples()
-                ? scheduler.after(StorageHealth.SAMPLE_MILLIS, this::check)
-                : null;
+        isCheckScheduled = hasClients || silentChecks > 0 || storage.needsSamples();
+        if (isCheckScheduled) {
+            scope.after(StorageHealth.SAMPLE_MILLIS, this::check);
+        }
     }
 
     /**

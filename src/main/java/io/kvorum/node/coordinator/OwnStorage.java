@@ -484,8 +484,8 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return removed.future().compose(all -> persistRemovals());
     }
 
-    /** Completes when no crash can bring back the records that were removed. */
-    Future<Void> persistRemovals() {
+    @Override
+    public Future<Void> persistRemovals() {
         return bus.ask(new StorageMessages.PersistRemovals(), RECORDS_TIMEOUT_MILLIS);
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.replication.digest;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
@@ -14,20 +15,16 @@ public final class BucketScans {
     private static final long RETRY_MILLIS = 1_000;
 
     private final Differences.Ports ports;
-    private boolean stopped;
+    private final Scope scope;
 
-    public BucketScans(Differences.Ports ports) {
+    public BucketScans(Scope scope, Differences.Ports ports) {
+        this.scope = scope;
         this.ports = ports;
     }
 
     /** Counts this node's records in the ranges, without reading their values. */
     public Future<Long> countOwn(KeyRanges ranges) {
         return own(new Buckets(ranges, KeyHash.POSITIONS)).map(BucketDigests::records);
-    }
-
-    /** Stops sending requests. The futures of unfinished scans may then never complete. */
-    public void stop() {
-        stopped = true;
     }
 
     Future<BucketDigests> own(Buckets buckets) {
@@ -40,13 +37,16 @@ public final class BucketScans {
 
     /** A node runs only a few scans at once, and giving up here would waste the search so far. */
     private Future<BucketDigests> begin(String node, Buckets buckets, int attempt) {
-        return ports.buckets().ask(node, new BucketDigests.Request(buckets, 0)).recover(failure -> {
+        return ask(node, new BucketDigests.Request(buckets, 0)).recover(failure -> {
             if (attempt == ATTEMPTS || !ReplicaFailures.is(failure, FailureCode.OVERLOADED)) {
                 return Future.failedFuture(failure);
             }
-            return Future.<Void>future(later -> ports.scheduler().after(RETRY_MILLIS, later::complete))
-                    .compose(later -> stopped ? Future.failedFuture(failure) : begin(node, buckets, attempt + 1));
+            return scope.delay(RETRY_MILLIS).compose(later -> begin(node, buckets, attempt + 1));
         });
+    }
+
+    private Future<BucketDigests> ask(String node, BucketDigests.Request request) {
+        return scope.guard(ports.buckets().ask(node, request));
     }
 
     Future<BucketDigests> finish(String node, BucketDigests begun) {
@@ -58,12 +58,8 @@ public final class BucketScans {
             finished.complete(last);
             return;
         }
-        ports.scheduler().after(failures == 0 ? DifferingSections.COUNTING_MILLIS : RETRY_MILLIS, () -> {
-            if (stopped) {
-                return;
-            }
-            ports.buckets()
-                    .ask(node, new BucketDigests.Request(null, last.scan()))
+        scope.after(failures == 0 ? DifferingSections.COUNTING_MILLIS : RETRY_MILLIS, () -> {
+            ask(node, new BucketDigests.Request(null, last.scan()))
                     .onComplete(next -> poll(node, next, 0, finished), failure -> {
                         if (failures + 1 < ATTEMPTS && ReplicaFailures.mayPass(failure)) {
                             poll(node, last, failures + 1, finished);

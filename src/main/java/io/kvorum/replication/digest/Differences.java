@@ -1,6 +1,6 @@
 package io.kvorum.replication.digest;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
 import io.vertx.core.Future;
@@ -16,6 +16,7 @@ import java.util.Arrays;
  * search began. Records are the same if their dots and key attributes are.
  */
 public final class Differences {
+    private final Scope scope;
     private final Ports ports;
     private final String other;
     private final KeyRanges ranges;
@@ -25,7 +26,6 @@ public final class Differences {
     private DifferingBuckets buckets;
 
     private boolean knowsSections;
-    private boolean stopped;
 
     /** The node whose records are sought. */
     public enum Side {
@@ -42,37 +42,37 @@ public final class Differences {
      *
      * @param minSections this node's records are narrowed down only if it has some in this many sections
      */
-    public record Ports(
-            String self, DigestSource sections, BucketDigests.Source buckets, Scheduler scheduler, int minSections) {
+    public record Ports(String self, DigestSource sections, BucketDigests.Source buckets, int minSections) {
         /**
          * These ports, which also report each response that says that a node is still computing digests. In a large store,
-         * one step of a search can take longer than a task may go without progress.
+         * one step of a search can take longer than a task may go without progress. The reports end with the scope.
          */
-        public Ports reportingPolls(Runnable advanced) {
+        public Ports reportingPolls(Scope scope, Runnable advanced) {
             DigestSource polledSections =
-                    (node, asked) -> sections.digests(node, asked).onSuccess(digests -> {
+                    (node, asked) -> scope.guard(sections.digests(node, asked)).onSuccess(digests -> {
                         if (digests == null) {
                             advanced.run();
                         }
                     });
             BucketDigests.Source polledBuckets =
-                    (node, request) -> buckets.ask(node, request).onSuccess(scan -> {
+                    (node, request) -> scope.guard(buckets.ask(node, request)).onSuccess(scan -> {
                         // A search that keeps failing begins scans too, but does not continue them.
                         if (request.buckets() == null && scan.digests() == null) {
                             advanced.run();
                         }
                     });
-            return new Ports(self, polledSections, polledBuckets, scheduler, minSections);
+            return new Ports(self, polledSections, polledBuckets, minSections);
         }
     }
 
     /** Prepares a search without sending anything. */
-    public Differences(Ports ports, String other, KeyRanges ranges, Side side) {
+    public Differences(Scope scope, Ports ports, String other, KeyRanges ranges, Side side) {
+        this.scope = scope;
         this.ports = ports;
         this.other = other;
         this.ranges = ranges;
         this.side = side;
-        this.sections = new DifferingSections(ports, other, ranges, side);
+        this.sections = new DifferingSections(scope, ports, other, ranges, side);
     }
 
     public boolean hasNext() {
@@ -97,22 +97,13 @@ public final class Differences {
         return buckets == null ? 0 : buckets.foundRecords();
     }
 
-    /** Stops sending requests. The future of {@link #next} may then never complete. */
-    public void stop() {
-        stopped = true;
-        sections.stop();
-        if (buckets != null) {
-            buckets.stop();
-        }
-    }
-
     private Future<KeyRanges> narrow(KeyRanges differing) {
-        return (differing.isEmpty() ? Future.succeededFuture(false) : paysToNarrow()).compose(pays -> {
+        return (differing.isEmpty() ? Future.succeededFuture(false) : scope.guard(paysToNarrow())).compose(pays -> {
             knowsSections = true;
-            if (stopped || !pays) {
+            if (!pays) {
                 return Future.succeededFuture(differing);
             }
-            buckets = new DifferingBuckets(ports, other, side, differing);
+            buckets = new DifferingBuckets(scope, ports, other, side, differing);
             return buckets.next();
         });
     }

@@ -2,6 +2,7 @@ package io.kvorum.replication.digest;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
@@ -28,17 +29,19 @@ final class DifferingBuckets {
 
     private final String other;
     private final Differences.Side side;
-    private final BucketScans scans;
+    private final Scope scope;
+    private final Differences.Ports ports;
     /** The batches that have yet to be compared, in ring order. */
     private final Deque<Buckets> pending = new ArrayDeque<>();
 
     private double foundRecords;
 
     /** Prepares a search of these parts of sections. */
-    DifferingBuckets(Differences.Ports ports, String other, Differences.Side side, KeyRanges ranges) {
+    DifferingBuckets(Scope scope, Differences.Ports ports, String other, Differences.Side side, KeyRanges ranges) {
         this.other = other;
         this.side = side;
-        this.scans = new BucketScans(ports);
+        this.scope = scope;
+        this.ports = ports;
         descend(Sections.within(ranges));
     }
 
@@ -58,6 +61,11 @@ final class DifferingBuckets {
 
     /** Compares the next batch, and yields the differing ranges that need no further narrowing. */
     Future<KeyRanges> next() {
+        // If the scan at one node fails, closing the child ends the scan at the other.
+        return scope.inChild(both -> scanBatch(new BucketScans(both, ports)));
+    }
+
+    private Future<KeyRanges> scanBatch(BucketScans scans) {
         Buckets batch = pending.getFirst();
         foundRecords = 0;
         // This node begins its scan once the other node has agreed to scan. The two scans run concurrently, because a
@@ -70,13 +78,7 @@ final class DifferingBuckets {
                 })
                 .recover(failure -> ReplicaFailures.is(failure, FailureCode.NO_SUCH_ROUTE)
                         ? Future.succeededFuture(pending.removeFirst().ranges())
-                        : Future.failedFuture(failure))
-                .onFailure(failure -> stop());
-    }
-
-    /** Stops sending requests. The future of {@link #next} may then never complete. */
-    void stop() {
-        scans.stop();
+                        : Future.failedFuture(failure));
     }
 
     /** Puts the children of these buckets before the other pending batches. */

@@ -1,6 +1,6 @@
 package io.kvorum.replication.digest;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
@@ -26,23 +26,21 @@ final class DifferingSections {
     private final String self;
     private final String other;
     private final DigestSource nodes;
-    private final Scheduler scheduler;
+    private final Scope scope;
     private final Buckets shared;
     private final Differences.Side side;
     /** The buckets that have differed in every round. */
     private final BitSet differing = new BitSet();
 
     private final Promise<KeyRanges> found = Promise.promise();
-    private Scheduler.Cancellable rest = () -> {};
     private int rounds;
-    private boolean stopped;
 
     /** Prepares a search of the ranges that both nodes replicate. */
-    DifferingSections(Differences.Ports ports, String other, KeyRanges ranges, Differences.Side side) {
+    DifferingSections(Scope scope, Differences.Ports ports, String other, KeyRanges ranges, Differences.Side side) {
         this.self = ports.self();
         this.other = other;
         this.nodes = ports.sections();
-        this.scheduler = ports.scheduler();
+        this.scope = scope;
         this.side = side;
         this.shared = Sections.within(ranges);
         differing.set(0, shared.count());
@@ -51,13 +49,7 @@ final class DifferingSections {
     /** Yields the shared parts of the differing sections. Fails if either node does not respond. */
     Future<KeyRanges> find() {
         ask();
-        return found.future();
-    }
-
-    /** Stops sending requests. The future of {@link #find} then never completes. */
-    void stop() {
-        stopped = true;
-        rest.cancel();
+        return scope.guard(found.future());
     }
 
     private void ask() {
@@ -84,7 +76,9 @@ final class DifferingSections {
         if (own == null || others == null) {
             // Poll only a node that is not ready. A node that is ready would send all its digests again with each
             // response.
-            after(COUNTING_MILLIS, own == null && others == null ? this::ask : () -> await(own == null ? self : other));
+            scope.after(
+                    COUNTING_MILLIS,
+                    own == null && others == null ? this::ask : () -> await(own == null ? self : other));
             return;
         }
         for (int bucket = differing.nextSetBit(0); bucket >= 0; bucket = differing.nextSetBit(bucket + 1)) {
@@ -98,19 +92,13 @@ final class DifferingSections {
             return;
         }
         rounds++;
-        after(BETWEEN_ROUNDS_MILLIS, this::ask);
+        scope.after(BETWEEN_ROUNDS_MILLIS, this::ask);
     }
 
     private void await(String node) {
         nodes.digests(node, shared)
                 .onComplete(
-                        digests -> after(COUNTING_MILLIS, digests == null ? () -> await(node) : this::ask),
+                        digests -> scope.after(COUNTING_MILLIS, digests == null ? () -> await(node) : this::ask),
                         found::fail);
-    }
-
-    private void after(long millis, Runnable task) {
-        if (!stopped) {
-            rest = scheduler.after(millis, task);
-        }
     }
 }

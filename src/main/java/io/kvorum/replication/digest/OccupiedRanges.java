@@ -1,5 +1,6 @@
 package io.kvorum.replication.digest;
 
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Sections;
@@ -17,18 +18,17 @@ public final class OccupiedRanges {
      * Yields the occupied parts of these ranges. It can miss a section that has only promises without a write, because
      * their hashes may be equal and cancel out.
      */
-    public static Future<KeyRanges> find(Differences.Ports ports, KeyRanges ranges) {
-        return Future.future(found -> ask(ports, Sections.within(ranges), found));
+    public static Future<KeyRanges> find(Scope scope, Differences.Ports ports, KeyRanges ranges) {
+        return Future.future(found -> ask(scope, ports, Sections.within(ranges), found));
     }
 
-    private static void ask(Differences.Ports ports, Buckets sections, Promise<KeyRanges> found) {
-        ports.sections()
-                .digests(ports.self(), sections)
+    private static void ask(Scope scope, Differences.Ports ports, Buckets sections, Promise<KeyRanges> found) {
+        scope.guard(ports.sections().digests(ports.self(), sections))
                 .onComplete(
                         digests -> {
                             if (digests == null) {
-                                ports.scheduler()
-                                        .after(DifferingSections.COUNTING_MILLIS, () -> ask(ports, sections, found));
+                                scope.after(
+                                        DifferingSections.COUNTING_MILLIS, () -> ask(scope, ports, sections, found));
                             } else {
                                 found.complete(occupied(sections, digests));
                             }

@@ -4,6 +4,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.purge.BulkRemoval;
+import io.kvorum.replication.purge.CleanupStorage;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.task.Tasks;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
  */
 final class JoinerReset {
     private final MovePorts ports;
+    private final CleanupStorage storage;
     private final Tasks tasks;
     private final BooleanSupplier isOutsider;
     private final BooleanSupplier isSettled;
@@ -47,8 +49,14 @@ final class JoinerReset {
      * @param isOutsider whether the node is not a replica, and no move makes it one. Also called on the store's thread
      * @param isSettled whether the node's disk says so too
      */
-    JoinerReset(MovePorts ports, Tasks tasks, BooleanSupplier isOutsider, BooleanSupplier isSettled) {
+    JoinerReset(
+            MovePorts ports,
+            CleanupStorage storage,
+            Tasks tasks,
+            BooleanSupplier isOutsider,
+            BooleanSupplier isSettled) {
         this.ports = ports;
+        this.storage = storage;
         this.tasks = tasks;
         this.isOutsider = isOutsider;
         this.isSettled = isSettled;
@@ -87,7 +95,7 @@ final class JoinerReset {
     }
 
     private void walk(String cursor) {
-        ports.walk(cursor)
+        storage.walk(key -> true, cursor)
                 .compose(page -> isDue() ? remove(page.records()).map(page) : Future.failedFuture("A move has begun"))
                 .onComplete(this::walked, this::failed);
     }
@@ -97,7 +105,7 @@ final class JoinerReset {
         removed += records.size();
         isUnsaved |= !records.isEmpty();
         return Future.all(
-                records.stream().map(held -> ports.remove(held, isOutsider)).toList());
+                records.stream().map(held -> storage.remove(held, isOutsider)).toList());
     }
 
     /**
@@ -106,7 +114,7 @@ final class JoinerReset {
      */
     private void walked(RecordWalk.Page page) {
         if (page.cursor() != null && !page.records().isEmpty()) {
-            ports.beginBulkRemoval(KeyRanges.ALL, isOutsider).onComplete(this::beginBulk, this::failed);
+            storage.beginBulkRemoval(KeyRanges.ALL, isOutsider).onComplete(this::beginBulk, this::failed);
         } else if (page.cursor() != null) {
             walk(page.cursor());
         } else if (isUnsaved) {
@@ -126,7 +134,7 @@ final class JoinerReset {
     }
 
     private void removeNext() {
-        ports.removeNext(bulk.request())
+        storage.removeNext(bulk.request())
                 .compose(step -> {
                     removed += step.removed();
                     return isOutsider.getAsBoolean()
@@ -156,7 +164,7 @@ final class JoinerReset {
     }
 
     private void persist() {
-        ports.persistRemovals()
+        storage.persistRemovals()
                 .onComplete(
                         done -> {
                             ports.emptied(removed);

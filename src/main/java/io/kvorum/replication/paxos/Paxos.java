@@ -7,6 +7,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.paxos.PaxosMessage;
 import io.kvorum.paxos.Vote;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Forwarder;
 import io.kvorum.replication.Hints;
 import io.kvorum.replication.LargeReads;
@@ -51,20 +52,24 @@ public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListene
      *
      * @param layout the layout in force
      */
-    public record Shared(
-            ReplicationPorts ports, Supplier<Layout> layout, Hints hints, LargeReads largeReads, Forwarder forwarder) {}
+    public record Shared(Supplier<Layout> layout, Hints hints, LargeReads largeReads, Forwarder forwarder) {}
 
     /**
      * Wires up Paxos for one node.
      *
      * @param stored the node's state as a voter; null if it is a new one
      */
-    public Paxos(VoterMonitor.Host host, VoterState stored, PaxosPorts paxosPorts, Shared shared) {
-        ReplicationSettings settings = host.settings();
-        ReplicationPorts ports = shared.ports();
+    public Paxos(
+            BackgroundContext background,
+            VoterMonitor.Host host,
+            VoterState stored,
+            PaxosPorts paxosPorts,
+            Shared shared) {
+        ReplicationSettings settings = background.settings();
+        ReplicationPorts ports = background.ports();
         Members members = host.members();
         policy = settings.policy();
-        voters = new VoterMonitor(host, stored, paxosPorts);
+        voters = new VoterMonitor(background, host, stored, paxosPorts);
         gate = new VoteGate(voters, members.membership()::layout, members.readGate());
         messageHandler = new PaxosMessageHandler(gate, paxosPorts);
         busyKeys = new BusyKeys(ports);
@@ -99,11 +104,6 @@ public final class Paxos implements PaxosCoordinator, Subsystem, TopologyListene
     @Override
     public void tick() {
         voters.beat();
-    }
-
-    @Override
-    public void stop() {
-        voters.stop();
     }
 
     @Override

@@ -1,13 +1,12 @@
 package io.kvorum.replication.purge;
 
 import io.kvorum.cluster.Topology;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
-import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.digest.Differences;
-import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.Record;
 import java.util.Set;
@@ -49,16 +48,15 @@ public final class Cleanup implements TopologyListener {
     /** The longest delay while replicas are unavailable. Finding them so again costs only a few calls. */
     static final long MAX_WAITING_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
-    private final ReplicationPorts ports;
     private final Host host;
     private final CleanupProgress progress;
-    private Scheduler.Cancellable next = () -> {};
     private long delayMillis = FIRST_MILLIS;
     private Set<String> unavailable = Set.of();
     private boolean hadRecordsLeft;
-    /** Null before the first. */
-    private CleanupPass pass;
+    /** Lasts until the next change of the member list. */
+    private Scope underLayout;
 
     /**
      * The other parts of the node that the cleanup uses.
@@ -71,42 +69,35 @@ public final class Cleanup implements TopologyListener {
     record Host(
             CleanupStorage storage,
             Differences.Ports digests,
-            Tasks tasks,
             Supplier<Layout> layout,
             BooleanSupplier isConfirmed,
             Supplier<Predicate<Record>> kept,
             ToLongFunction<String> generation) {}
 
     /** Creates the service, which does nothing before {@link #start}. */
-    Cleanup(ReplicationSettings settings, ReplicationPorts ports, Host host) {
-        this.settings = settings;
-        this.ports = ports;
+    Cleanup(BackgroundContext context, Host host) {
+        this.context = context;
+        this.settings = context.settings();
+        this.underLayout = context.scope().child();
         this.host = host;
-        this.progress = new CleanupProgress(host.tasks());
+        this.progress = new CleanupProgress(context.tasks());
     }
 
-    /** Schedules the first pass, because a restart may have brought removed records back. Called once. */
+    /** Abandons any pass, and schedules a first one. Even a restart needs that, because it may bring removed records back. */
     public void start() {
-        later();
-    }
-
-    public void stop() {
-        next.cancel();
-        if (pass != null) {
-            pass.stop();
-        }
-        progress.end();
-    }
-
-    @Override
-    public void changed(Topology after, Ring before, Ring now) {
-        stop();
+        underLayout = underLayout.renew();
+        underLayout.onClose(progress::end);
         delayMillis = FIRST_MILLIS;
         later();
     }
 
+    @Override
+    public void changed(Topology after, Ring before, Ring now) {
+        start();
+    }
+
     private void later() {
-        next = ports.scheduler().after(delayMillis, this::begin);
+        underLayout.after(delayMillis, this::begin);
     }
 
     private void begin() {
@@ -117,8 +108,9 @@ public final class Cleanup implements TopologyListener {
         if (!layout.isMoving()
                 && now.nodes().contains(settings.self())
                 && now.nodes().size() > now.placement().n()) {
-            pass = new CleanupPass(settings, ports, host, layout, progress);
-            pass.start(unavailable).onSuccess(this::ended);
+            underLayout
+                    .inChild(pass -> new CleanupPass(context.in(pass), host, layout, progress).run(unavailable))
+                    .onSuccess(this::ended);
         }
     }
 

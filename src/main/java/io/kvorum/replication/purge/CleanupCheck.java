@@ -1,11 +1,12 @@
 package io.kvorum.replication.purge;
 
 import io.kvorum.cluster.Topology;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.quarantine.IncarnationAdvance;
@@ -17,7 +18,6 @@ import io.kvorum.ring.Ring;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -37,18 +37,17 @@ import java.util.function.Predicate;
 final class CleanupCheck implements TopologyListener {
     private static final long MAX_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
     private final Members members;
     private final HintedHandoff hints;
     private final IncarnationAdvance advance;
-    private Scheduler.Cancellable next = () -> {};
     private long delayMillis = Cleanup.FIRST_MILLIS;
-    private PacedWalk walk;
 
-    /** Counts the changes of the member list, each of which abandons the check in progress. */
-    private long changes;
+    /** Lasts until the next change of the member list, which abandons the check in progress. */
+    private Scope underLayout;
 
     /** The ranges that this node replicates, and those that it has lost since the last check began. */
     private KeyRanges accepted = KeyRanges.NONE;
@@ -59,14 +58,12 @@ final class CleanupCheck implements TopologyListener {
     private boolean wasEverDirty;
     private long quietFromNanos;
 
-    CleanupCheck(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            Purges.Host host,
-            HintedHandoff hints,
-            IncarnationAdvance advance) {
-        this.settings = settings;
-        this.ports = ports;
+    CleanupCheck(BackgroundContext context, Purges.Host host, HintedHandoff hints, IncarnationAdvance advance) {
+
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
+        this.underLayout = context.scope().child();
         this.host = host;
         this.members = host.members();
         this.hints = hints;
@@ -82,19 +79,11 @@ final class CleanupCheck implements TopologyListener {
     void start() {
         if (settings.retention().isLimited()
                 || !host.formerReplicas().reports().reports().isEmpty()) {
-            stop();
+            underLayout = underLayout.renew();
             Layout layout = members.membership().layout();
             accept(accepted.plus(rangesIn(layout)).plus(layout.isMoving() ? rangesIn(layout.next()) : KeyRanges.NONE));
             delayMillis = Cleanup.FIRST_MILLIS;
             later(delayMillis);
-        }
-    }
-
-    void stop() {
-        changes++;
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
         }
     }
 
@@ -119,7 +108,7 @@ final class CleanupCheck implements TopologyListener {
     }
 
     private void later(long millis) {
-        next = ports.scheduler().after(millis, this::begin);
+        underLayout.after(millis, this::begin);
     }
 
     private void begin() {
@@ -138,8 +127,17 @@ final class CleanupCheck implements TopologyListener {
             later(Cleanup.FIRST_MILLIS);
             return;
         }
-        walk = new PacedWalk(ports, host.storage()::walk, new Scan(own));
-        walk.start();
+        long beganNanos = ports.clock().nanoTime();
+        Scan scan = new Scan(own);
+        new PacedWalk(context.in(underLayout), host.storage()::walk, scan).run().onSuccess(whole -> {
+            if (whole && !scan.found) {
+                foundNone(beganNanos);
+                return;
+            }
+            isDirty = true;
+            later(delayMillis);
+            delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
+        });
     }
 
     private void foundNone(long beganNanos) {
@@ -152,19 +150,16 @@ final class CleanupCheck implements TopologyListener {
             later(1 + Math.max(0, ports.millisUntil(quietFromNanos)));
             return;
         }
-        long asOf = changes;
         long generation = generation();
-        areRemovalsDurable()
+        Future<Boolean> witnessed = areRemovalsDurable()
                 .compose(durable -> durable ? advance.advanceNow() : Future.succeededFuture(false))
-                .otherwise(false)
-                .onSuccess(isWitnessed -> {
-                    if (asOf == changes) {
-                        if (isWitnessed && generation == generation()) {
-                            host.formerReplicas().cleanedUp();
-                        }
-                        later(Cleanup.FIRST_MILLIS);
-                    }
-                });
+                .otherwise(false);
+        underLayout.guard(witnessed).onSuccess(isWitnessed -> {
+            if (isWitnessed && generation == generation()) {
+                host.formerReplicas().cleanedUp();
+            }
+            later(Cleanup.FIRST_MILLIS);
+        });
     }
 
     private long generation() {
@@ -181,7 +176,6 @@ final class CleanupCheck implements TopologyListener {
     /** One search for a leftover, which ends at the first. */
     private final class Scan implements PacedWalk.Visitor {
         private final KeyRanges own;
-        private final long beganNanos = ports.clock().nanoTime();
         private boolean found;
 
         Scan(KeyRanges own) {
@@ -206,24 +200,8 @@ final class CleanupCheck implements TopologyListener {
         }
 
         @Override
-        public void giveUp(Set<String> nodes) {
-            // This visitor calls no other node.
-        }
-
-        @Override
         public boolean isDone() {
             return found;
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            if (whole && !found) {
-                foundNone(beganNanos);
-                return;
-            }
-            isDirty = true;
-            later(delayMillis);
-            delayMillis = Math.min(MAX_MILLIS, 2 * delayMillis);
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
@@ -31,6 +32,7 @@ final class CleanupComparison {
     private static final long REST_MILLIS = 1;
 
     private final ReplicationPorts ports;
+    private final Scope scope;
     private final Cleanup.Host host;
     private final Ring ring;
     private final PositionSet differing;
@@ -46,12 +48,10 @@ final class CleanupComparison {
     /** Null before the first search. */
     private Differences search;
 
-    private Scheduler.Cancellable rest = () -> {};
     /** Whether a node has computed digests for the latest search. */
     private boolean hasPolled;
 
     private boolean wasInterrupted;
-    private boolean stopped;
 
     /**
      * Prepares a comparison of these ranges.
@@ -60,13 +60,14 @@ final class CleanupComparison {
      * @param advanced called during and after each step, and completes when the next may follow
      */
     CleanupComparison(
-            ReplicationPorts ports,
+            BackgroundContext context,
             Cleanup.Host host,
             Ring ring,
             KeyRanges ranges,
             long keys,
             Supplier<Future<Void>> advanced) {
-        this.ports = ports;
+        this.ports = context.ports();
+        this.scope = context.scope().child();
         this.host = host;
         this.ring = ring;
         this.compared = ranges;
@@ -79,21 +80,12 @@ final class CleanupComparison {
      *
      * @param doubtful the replicas that were unavailable last time. They go first, so that the others do not scan in vain
      */
-    Future<Void> start(Set<String> doubtful) {
+    Future<Void> run(Set<String> doubtful) {
         ring.nodes().stream()
                 .sorted(Comparator.comparing(node -> ports.replicas().isUp(node) && !doubtful.contains(node)))
                 .forEach(replicas::add);
-        after(0, this::nextReplica);
+        scope.after(0, this::nextReplica);
         return ended.future();
-    }
-
-    /** Stops sending requests. The future of {@link #start} may then never complete. */
-    void stop() {
-        stopped = true;
-        rest.cancel();
-        if (search != null) {
-            search.stop();
-        }
     }
 
     /** The ranges that were compared with all their replicas. */
@@ -131,6 +123,7 @@ final class CleanupComparison {
                 return;
             }
         }
+        scope.close();
         ended.complete();
     }
 
@@ -138,7 +131,11 @@ final class CleanupComparison {
         hasPolled = false;
         if (ports.replicas().isUp(node)) {
             search = new Differences(
-                    host.digests().reportingPolls(this::polled), node, ranges, Differences.Side.OWN_SUBSET);
+                    scope,
+                    host.digests().reportingPolls(scope, this::polled),
+                    node,
+                    ranges,
+                    Differences.Side.OWN_SUBSET);
             step(node, ranges, attempt);
         } else {
             failed(node, ranges, attempt);
@@ -146,22 +143,18 @@ final class CleanupComparison {
     }
 
     private void polled() {
-        if (!stopped && !ended.future().isComplete()) {
-            hasPolled = true;
-            // A poll moves no records, so nothing waits for the rate limit.
-            Future<Void> unused = advanced.get();
-        }
+
+        hasPolled = true;
+        // A poll moves no records, so nothing waits for the rate limit.
+        Future<Void> unused = advanced.get();
     }
 
     private void step(String node, KeyRanges ranges, int attempt) {
         search.next().onComplete((found, failure) -> {
-            if (stopped) {
-                return;
-            }
             if (failure == null) {
                 differing.add(found);
                 Runnable next = search.hasNext() ? () -> step(node, ranges, attempt) : this::nextReplica;
-                advanced.get().onSuccess(allowed -> after(REST_MILLIS, next));
+                advanced.get().onSuccess(allowed -> scope.after(REST_MILLIS, next));
                 return;
             }
             KeyRanges left = ranges.minus(search.searched());
@@ -171,18 +164,12 @@ final class CleanupComparison {
 
     private void failed(String node, KeyRanges ranges, int attempt) {
         if (attempt < ATTEMPTS) {
-            after(RETRY_MILLIS, () -> search(node, ranges, attempt + 1));
+            scope.after(RETRY_MILLIS, () -> search(node, ranges, attempt + 1));
             return;
         }
         unavailable.add(node);
         wasInterrupted |= hasPolled;
         compared = compared.minus(ranges);
-        after(REST_MILLIS, this::nextReplica);
-    }
-
-    private void after(long millis, Runnable task) {
-        if (!stopped) {
-            rest = ports.scheduler().after(millis, task);
-        }
+        scope.after(REST_MILLIS, this::nextReplica);
     }
 }

@@ -1,11 +1,12 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.OccupiedRanges;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.replication.walk.RecordWalk;
@@ -27,15 +28,16 @@ final class CleanupPass implements PacedWalk.Visitor {
     /** The storage keeps the position of a bulk removal, so its pages need no real cursor. */
     private static final String MORE = "";
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
+    private final Scope scope;
     private final Cleanup.Host host;
     private final Layout by;
     private final CleanupProgress progress;
     private final KeyRanges lost;
     private final Handover handover;
     private final Promise<Outcome> outcome = Promise.promise();
-    private Scheduler.Cancellable retry = () -> {};
     /** Null if no digests are compared. */
     private CleanupComparison comparison;
     /** Null before the scan. */
@@ -49,7 +51,6 @@ final class CleanupPass implements PacedWalk.Visitor {
     private long removed;
     private long unreported;
     private long unreportedBytes;
-    private volatile boolean hasEnded;
 
     /**
      * How a pass has ended.
@@ -59,14 +60,12 @@ final class CleanupPass implements PacedWalk.Visitor {
      */
     record Outcome(boolean isWaiting, Set<String> unavailable) {}
 
-    CleanupPass(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            Cleanup.Host host,
-            Layout by,
-            CleanupProgress progress) {
-        this.settings = settings;
-        this.ports = ports;
+    CleanupPass(BackgroundContext context, Cleanup.Host host, Layout by, CleanupProgress progress) {
+
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
+        this.scope = context.scope();
         this.host = host;
         this.by = by;
         this.progress = progress;
@@ -79,30 +78,19 @@ final class CleanupPass implements PacedWalk.Visitor {
      *
      * @param doubtful the replicas that were unavailable in the previous pass
      */
-    Future<Outcome> start(Set<String> doubtful) {
-        requireConfirmed()
-                .compose(confirmed -> host.storage().liveKeys())
+    Future<Outcome> run(Set<String> doubtful) {
+        Future<Boolean> scanned = requireConfirmed()
+                .compose(confirmed -> scope.guard(host.storage().liveKeys()))
                 .compose(count -> {
                     keys = count;
                     return keys < settings.busy().sections()
                             ? Future.succeededFuture(KeyRanges.NONE)
-                            : OccupiedRanges.find(host.digests(), lost);
+                            : OccupiedRanges.find(scope, host.digests(), lost);
                 })
                 .compose(occupied -> occupied.isEmpty() ? scan(this::nextOfAll) : compare(occupied, doubtful))
-                .onFailure(failure -> ended(false));
+                .otherwise(false);
+        scope.guard(scanned).onSuccess(this::ended);
         return outcome.future();
-    }
-
-    /** Abandons the pass. The future of {@link #start} then never completes. */
-    void stop() {
-        hasEnded = true;
-        retry.cancel();
-        if (comparison != null) {
-            comparison.stop();
-        }
-        if (walk != null) {
-            walk.stop();
-        }
     }
 
     /**
@@ -111,7 +99,7 @@ final class CleanupPass implements PacedWalk.Visitor {
      */
     @SuppressWarnings("ReferenceEquality") // a layout that has changed and changed back is a new object
     private boolean isAllowed() {
-        return !hasEnded && host.layout().get() == by;
+        return scope.isOpen() && host.layout().get() == by;
     }
 
     private Future<Void> requireConfirmed() {
@@ -120,30 +108,23 @@ final class CleanupPass implements PacedWalk.Visitor {
                 : Future.failedFuture("This node's files may be old");
     }
 
-    private Future<Void> compare(KeyRanges occupied, Set<String> doubtful) {
-        if (hasEnded) {
-            return Future.succeededFuture();
-        }
-        comparison = new CleanupComparison(ports, host, by.ring(), occupied, keys, () -> progress.advanced(0, 0));
+    private Future<Boolean> compare(KeyRanges occupied, Set<String> doubtful) {
+        comparison = new CleanupComparison(context, host, by.ring(), occupied, keys, () -> progress.advanced(0, 0));
         return host.storage()
                 .beginBulkRemoval(lost, this::isAllowed)
-                .compose(number -> comparison.start(doubtful).compose(compared -> {
+                .compose(number -> comparison.run(doubtful).compose(compared -> {
                     postponed = occupied.minus(comparison.compared());
                     if (comparison.compared().isEmpty()) {
-                        ended(true);
-                        return Future.succeededFuture();
+                        return Future.succeededFuture(true);
                     }
                     KeyRanges ranges = lost.minus(postponed);
                     return scan((wanted, cursor) -> removeNext(number, ranges, 1));
                 }));
     }
 
-    private Future<Void> scan(RecordWalk records) {
-        if (!hasEnded) {
-            walk = new PacedWalk(ports, records, this);
-            walk.start();
-        }
-        return Future.succeededFuture();
+    private Future<Boolean> scan(RecordWalk records) {
+        walk = new PacedWalk(context, records, this);
+        return walk.run();
     }
 
     private Future<RecordWalk.Page> nextOfAll(Predicate<String> wanted, String cursor) {
@@ -160,16 +141,12 @@ final class CleanupPass implements PacedWalk.Visitor {
                 .compose(confirmed -> host.storage().removeNext(request))
                 .map(this::pageOf)
                 .recover(failure -> mayClear(failure) && attempt < STEP_ATTEMPTS
-                        ? pause().compose(paused -> removeNext(number, ranges, attempt + 1))
+                        ? scope.delay(RETRY_MILLIS).compose(paused -> removeNext(number, ranges, attempt + 1))
                         : Future.failedFuture(failure));
     }
 
     private static boolean mayClear(Throwable failure) {
         return ReplicaFailures.mayPass(failure) || ReplicaFailures.isFull(failure);
-    }
-
-    private Future<Void> pause() {
-        return Future.future(paused -> retry = ports.scheduler().after(RETRY_MILLIS, paused::complete));
     }
 
     private RecordWalk.Page pageOf(BulkRemoval.Step step) {
@@ -248,12 +225,7 @@ final class CleanupPass implements PacedWalk.Visitor {
                 && comparison.compared().minus(handover.givenUp()).isEmpty();
     }
 
-    @Override
-    public void ended(boolean whole) {
-        if (hasEnded) {
-            return;
-        }
-        stop();
+    private void ended(boolean whole) {
         if (removed > 0) {
             ports.listener().cleanedUp(removed);
         }

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * This node's storage, as {@link Cleanup} uses it. Each removal names a condition, {@code isAllowed}, which the store's
- * thread tests just before it removes anything. A test by the sender would not do, because a message may wait for the
- * disk while later ones overtake it.
+ * This node's storage, as {@link Cleanup} and the reset of a joining node use it. Each removal names a condition,
+ * {@code isAllowed}, which the store's thread tests just before it removes anything. A test by the sender would not do,
+ * because a message may wait for the disk while later ones overtake it.
  */
 public interface CleanupStorage {
     /** Yields a page of this node's records; see {@link RecordWalk}. */
@@ -27,4 +27,7 @@ public interface CleanupStorage {
 
     /** See {@link BulkRemoval#next}. */
     Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request);
+
+    /** Completes when no crash can bring back the removed records. */
+    Future<Void> persistRemovals();
 }

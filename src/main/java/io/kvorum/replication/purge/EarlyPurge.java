@@ -1,13 +1,13 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
-import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Level;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -17,58 +17,45 @@ import java.util.function.Predicate;
  * coordinator's loop.
  */
 final class EarlyPurge {
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
     private final TombstonePurge purge;
-    private Scheduler.Cancellable next = () -> {};
-    private PacedWalk walk;
-    private boolean stopped;
 
-    EarlyPurge(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host, TombstonePurge purge) {
-        this.settings = settings;
-        this.ports = ports;
+    EarlyPurge(BackgroundContext context, Purges.Host host, TombstonePurge purge) {
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.host = host;
         this.purge = purge;
     }
 
     void start() {
-        if (settings.retention().isLimited() && !stopped) {
-            next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::check);
+        if (settings.retention().isLimited()) {
+            context.scope().every(ExpiredRecordPurge.EVERY_MILLIS, this::check);
         }
     }
 
-    void stop() {
-        stopped = true;
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
-        }
-    }
-
-    private void check() {
+    private Future<?> check() {
         List<String> members = host.members().membership().ring().nodes();
         if (!host.members().levels().isReached(Level.RETRYABLE_WRITES) || !members.contains(settings.self())) {
-            start();
-            return;
+            return Future.succeededFuture();
         }
         List<String> down =
                 members.stream().filter(node -> !ports.replicas().isUp(node)).toList();
-        host.storage().checkRoom(down).otherwise(List.of()).onSuccess(prefixes -> {
+        return host.storage().checkRoom(down).otherwise(List.of()).compose(prefixes -> {
             boolean isShort = !prefixes.isEmpty();
-            if (isShort && !stopped && host.formerReplicas().holders().canDoWithout(down)) {
-                begin(key -> prefixes.stream().anyMatch(key::startsWith));
-            } else {
-                start();
-            }
+            return isShort && host.formerReplicas().holders().canDoWithout(down)
+                    ? scan(key -> prefixes.stream().anyMatch(key::startsWith))
+                    : Future.succeededFuture();
         });
     }
 
-    private void begin(Predicate<String> wanted) {
+    private Future<Void> scan(Predicate<String> wanted) {
         Retention shortened = settings.retention().shortened();
         RecordWalk tombstones =
                 host.storage().expired(Expired.TOMBSTONES, ports.clock().wallMillis() - shortened.keepMillis());
-        walk = purge.walkOf(tombstones, wanted, shortened, this::start);
-        walk.start();
+        return purge.scan(tombstones, wanted, shortened);
     }
 }

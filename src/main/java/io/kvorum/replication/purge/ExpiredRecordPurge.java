@@ -1,10 +1,10 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.quorum.ReadTally;
 import io.kvorum.quorum.RepairPlan;
 import io.kvorum.quorum.Verdict;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReadRepair;
 import io.kvorum.replication.Replicas;
@@ -17,7 +17,6 @@ import io.kvorum.version.Record;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -37,13 +36,12 @@ import java.util.function.Supplier;
 public final class ExpiredRecordPurge {
     static final long EVERY_MILLIS = 10_000;
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LongFunction<RecordWalk> expired;
     private final Function<Replicas.Held, Future<Boolean>> purge;
     private final Supplier<Layout> layout;
-    private Scheduler.Cancellable next = () -> {};
-    private PacedWalk walk;
     private volatile long waiting;
 
     /**
@@ -54,28 +52,21 @@ public final class ExpiredRecordPurge {
      * @param layout the current layout
      */
     public ExpiredRecordPurge(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
+            BackgroundContext context,
             LongFunction<RecordWalk> expired,
             Function<Replicas.Held, Future<Boolean>> purge,
             Supplier<Layout> layout) {
-        this.settings = settings;
-        this.ports = ports;
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.expired = expired;
         this.purge = purge;
         this.layout = layout;
     }
 
-    /** Schedules the next scan. Callers outside this class call it once. */
+    /** Starts the periodic scan. Called once. */
     public void start() {
-        next = ports.scheduler().after(EVERY_MILLIS, this::begin);
-    }
-
-    public void stop() {
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
-        }
+        context.scope().every(EVERY_MILLIS, this::scan);
     }
 
     /** The number of expired records that the last scan could not remove yet. Callable from any thread. */
@@ -83,20 +74,19 @@ public final class ExpiredRecordPurge {
         return waiting;
     }
 
-    private void begin() {
+    private Future<?> scan() {
         if (!layout.get().ring().nodes().contains(settings.self())) {
             // A node that has left keeps its records. No write updates its copies, so every scan would ask about the
             // same ones.
             waiting = 0;
-            start();
-            return;
+            return Future.succeededFuture();
         }
         long until = settings.retention().purgeableMillis(ports.clock().wallMillis());
-        walk = new PacedWalk(ports, expired.apply(until), new Visit(layout.get()));
-        walk.start();
+        Visit visit = new Visit(layout.get());
+        return new PacedWalk(context, expired.apply(until), visit).run().onSuccess(whole -> waiting = visit.left);
     }
 
-    /** One scan over the expired records, under one ring. */
+    /** One scan over the expired records, under one ring. It reports no failed nodes, because the next scan retries what is left. */
     private final class Visit implements PacedWalk.Visitor {
         private final Ring by;
         private final QuorumSpec spec;
@@ -161,11 +151,6 @@ public final class ExpiredRecordPurge {
             return Future.succeededFuture(false);
         }
 
-        @Override
-        public void giveUp(Set<String> nodes) {
-            // This visitor reports no failed nodes. The next scan retries the records that are left.
-        }
-
         /**
          * Ends the scan when the ring changes or a move is in progress. During a move, the replicas of the next layout
          * may hold records that this scan does not ask about.
@@ -173,12 +158,6 @@ public final class ExpiredRecordPurge {
         @Override
         public boolean isDone() {
             return layout.get().ring() != by || layout.get().isMoving();
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            waiting = left;
-            start();
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.storage.table.Expired;
+import io.vertx.core.Future;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,8 +22,9 @@ final class ExpiredValueSweep {
     private final ReplicationPorts ports;
     private final BooleanSupplier enabled;
     private final PurgeStorage storage;
-    private Scheduler.Cancellable next = () -> {};
-    private boolean stopped;
+    private final Scope scope;
+    /** Where the sweep continues; null between two sweeps. */
+    private String cursor;
 
     /**
      * Creates the sweep for one kind of expired data.
@@ -31,48 +34,29 @@ final class ExpiredValueSweep {
      *     confirmed
      */
     ExpiredValueSweep(
-            Expired kind,
-            long delayMillis,
-            Retention retention,
-            ReplicationPorts ports,
-            BooleanSupplier enabled,
-            PurgeStorage storage) {
+            BackgroundContext context, Expired kind, long delayMillis, BooleanSupplier enabled, PurgeStorage storage) {
         this.kind = kind;
         this.delayMillis = delayMillis;
-        this.retention = retention;
-        this.ports = ports;
+        this.retention = context.settings().retention();
+        this.ports = context.ports();
+        this.scope = context.scope();
         this.enabled = enabled;
         this.storage = storage;
     }
 
-    /** Schedules the next sweep. Callers outside this class call it once. */
+    /** Starts the periodic sweep. Called once. */
     void start() {
-        later(ExpiredRecordPurge.EVERY_MILLIS, null);
+        scope.repeat(ExpiredRecordPurge.EVERY_MILLIS, () -> sweepPage().map(next -> {
+            cursor = next;
+            return next == null ? ExpiredRecordPurge.EVERY_MILLIS : REST_MILLIS;
+        }));
     }
 
-    void stop() {
-        stopped = true;
-        next.cancel();
-    }
-
-    private void later(long millis, String from) {
-        if (!stopped) {
-            next = ports.scheduler().after(millis, () -> sweep(from));
-        }
-    }
-
-    private void sweep(String from) {
+    private Future<String> sweepPage() {
         if (!enabled.getAsBoolean()) {
-            start();
-            return;
+            return Future.succeededFuture();
         }
         long until = retention.purgeableMillis(ports.clock().wallMillis()) - delayMillis;
-        storage.dropExpiredValues(kind, until, from).onComplete((cursor, failure) -> {
-            if (failure != null || cursor == null) {
-                start();
-            } else {
-                later(REST_MILLIS, cursor);
-            }
-        });
+        return storage.dropExpiredValues(kind, until, cursor).otherwiseEmpty();
     }
 }

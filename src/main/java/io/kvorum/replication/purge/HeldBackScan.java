@@ -1,6 +1,6 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -23,33 +23,24 @@ final class HeldBackScan {
     /** The pause after a scan, as a multiple of its duration. The scans grow for as long as a member stays down. */
     private static final int RESTS = 10;
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
     private final PurgeStatuses statuses;
-    private boolean stopped;
-    private Scheduler.Cancellable next = () -> {};
-    private PacedWalk walk;
     private volatile long bytes;
 
-    HeldBackScan(ReplicationSettings settings, ReplicationPorts ports, Purges.Host host, PurgeStatuses statuses) {
-        this.settings = settings;
-        this.ports = ports;
+    HeldBackScan(BackgroundContext context, Purges.Host host, PurgeStatuses statuses) {
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.host = host;
         this.statuses = statuses;
     }
 
     void start() {
         if (settings.retention().isLimited()) {
-            next = ports.scheduler().after(EVERY_MILLIS, this::begin);
-        }
-    }
-
-    void stop() {
-        stopped = true;
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
+            context.scope().repeat(EVERY_MILLIS, this::measure);
         }
     }
 
@@ -58,36 +49,34 @@ final class HeldBackScan {
         return bytes;
     }
 
-    private void begin() {
+    /** Yields the pause before the next measurement. */
+    private Future<Long> measure() {
         List<String> members = host.members().membership().ring().nodes();
         Set<String> down = PurgePermit.down(members, ports);
         if (down.isEmpty() || !members.contains(settings.self())) {
             bytes = 0;
-            start();
-            return;
+            return Future.succeededFuture(EVERY_MILLIS);
         }
         // The check of a member's files may be waiting for the members that are down.
-        statuses.isAnyQuarantined().onSuccess(arePaused -> {
-            if (!stopped) {
-                scan(down, arePaused);
-            }
+        return statuses.isAnyQuarantined().compose(arePaused -> scan(down, arePaused));
+    }
+
+    private Future<Long> scan(Set<String> down, boolean arePaused) {
+        long due = ports.clock().wallMillis() - settings.retention().shortened().keepMillis();
+        long beganNanos = ports.clock().nanoTime();
+        Visit visit = new Visit(host.formerReplicas().holders(), down, arePaused);
+        PacedWalk walk = new PacedWalk(context, host.storage().expired(Expired.TOMBSTONES, due), visit);
+        return walk.run().map(whole -> {
+            bytes = whole ? visit.found : Math.max(bytes, visit.found);
+            long took = TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - beganNanos);
+            return Math.max(EVERY_MILLIS, RESTS * took);
         });
     }
 
-    private void scan(Set<String> down, boolean arePaused) {
-        long due = ports.clock().wallMillis() - settings.retention().shortened().keepMillis();
-        walk = new PacedWalk(
-                ports,
-                host.storage().expired(Expired.TOMBSTONES, due),
-                new Visit(host.formerReplicas().holders(), down, arePaused));
-        walk.start();
-    }
-
-    private final class Visit implements PacedWalk.Visitor {
+    private static final class Visit implements PacedWalk.Visitor {
         private final KeyHolders holders;
         private final Set<String> down;
         private final boolean areAllHeldBack;
-        private final long beganNanos = ports.clock().nanoTime();
         private long found;
 
         Visit(KeyHolders holders, Set<String> down, boolean arePaused) {
@@ -110,20 +99,8 @@ final class HeldBackScan {
         }
 
         @Override
-        public void giveUp(Set<String> nodes) {
-            // This visitor calls no other node.
-        }
-
-        @Override
         public boolean isDone() {
             return false;
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            bytes = whole ? found : Math.max(bytes, found);
-            long took = TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - beganNanos);
-            next = ports.scheduler().after(Math.max(EVERY_MILLIS, RESTS * took), HeldBackScan.this::begin);
         }
     }
 }

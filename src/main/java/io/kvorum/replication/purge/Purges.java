@@ -3,9 +3,9 @@ package io.kvorum.replication.purge;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Coordinator;
 import io.kvorum.replication.ReplicationPorts;
-import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
@@ -17,7 +17,6 @@ import io.kvorum.replication.members.Membership;
 import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.repair.HintedHandoff;
-import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.Expired;
@@ -59,45 +58,38 @@ public final class Purges implements Subsystem {
             Coordinator coordinator,
             PurgeStorage storage,
             Nodes peers,
-            Differences.Ports digests,
-            Tasks tasks) {}
+            Differences.Ports digests) {}
 
-    public Purges(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            Host host,
-            HintedHandoff hintedHandoff,
-            OldFiles oldFiles) {
+    public Purges(BackgroundContext context, Host host, HintedHandoff hintedHandoff, OldFiles oldFiles) {
         this.host = host;
         this.hintedHandoff = hintedHandoff;
         this.oldFiles = oldFiles;
         PurgeStorage storage = host.storage();
         Membership membership = host.members().membership();
-        TombstonePurge.Nodes all = (node, request, deadlineNanos) ->
-                node.equals(settings.self()) ? purge(request) : host.peers().purge(node, request, deadlineNanos);
-        cleanup = new Cleanup(settings, ports, cleanupHost());
-        cleanupCheck = new CleanupCheck(settings, ports, host, hintedHandoff, oldFiles.advance());
-        heldBack = new HeldBackScan(settings, ports, host, oldFiles.statuses());
+        TombstonePurge.Nodes all =
+                (node, request, deadlineNanos) -> node.equals(context.settings().self())
+                        ? purge(request)
+                        : host.peers().purge(node, request, deadlineNanos);
+        cleanup = new Cleanup(context, cleanupHost());
+        cleanupCheck = new CleanupCheck(context, host, hintedHandoff, oldFiles.advance());
+        heldBack = new HeldBackScan(context, host, oldFiles.statuses());
         tombstones = new TombstonePurge(
-                settings,
-                ports,
+                context,
                 storage::tombstones,
                 all,
                 oldFiles.statuses()::verifyAndInheritAge,
                 host.formerReplicas()::holders,
                 membership::layout);
         expiredRecordPurge = new ExpiredRecordPurge(
-                settings,
-                ports,
-                until -> storage.expired(Expired.RECORDS, until),
-                storage::purgeExpired,
-                membership::layout);
-        earlyPurge = new EarlyPurge(settings, ports, host, tombstones);
-        reservedKeys = new ReservedKeyPurge(settings, ports, host, hintedHandoff, oldFiles);
-        sweeps = sweeps(settings.retention(), ports);
+                context, until -> storage.expired(Expired.RECORDS, until), storage::purgeExpired, membership::layout);
+        earlyPurge = new EarlyPurge(context, host, tombstones);
+        reservedKeys = new ReservedKeyPurge(context, host, hintedHandoff, oldFiles);
+        sweeps = sweeps(context);
     }
 
-    private List<ExpiredValueSweep> sweeps(Retention retention, ReplicationPorts ports) {
+    private List<ExpiredValueSweep> sweeps(BackgroundContext context) {
+        Retention retention = context.settings().retention();
+        ReplicationPorts ports = context.ports();
         BooleanSupplier anyKey = () -> host.members().levels().isReached(Level.RETRYABLE_WRITES)
                 && ports.clock().isConfirmed();
         BooleanSupplier reserved = () -> anyKey.getAsBoolean() || reservedKeys.mayRemove();
@@ -105,10 +97,9 @@ public final class Purges implements Subsystem {
         // clock.maxSkewMs, and once is enough here.
         long receiptsDelay = retention.longestRequestMillis() - retention.timelyMillis();
         return List.of(
-                new ExpiredValueSweep(Expired.RESERVED_VALUES, 0, retention, ports, reserved, host.storage()),
-                new ExpiredValueSweep(
-                        Expired.PLAIN_VALUES, PLAIN_SWEEP_DELAY_MILLIS, retention, ports, anyKey, host.storage()),
-                new ExpiredValueSweep(Expired.RECEIPTS, receiptsDelay, retention, ports, anyKey, host.storage()));
+                new ExpiredValueSweep(context, Expired.RESERVED_VALUES, 0, reserved, host.storage()),
+                new ExpiredValueSweep(context, Expired.PLAIN_VALUES, PLAIN_SWEEP_DELAY_MILLIS, anyKey, host.storage()),
+                new ExpiredValueSweep(context, Expired.RECEIPTS, receiptsDelay, anyKey, host.storage()));
     }
 
     private Cleanup.Host cleanupHost() {
@@ -116,7 +107,6 @@ public final class Purges implements Subsystem {
         return new Cleanup.Host(
                 host.storage(),
                 host.digests(),
-                host.tasks(),
                 host.members().membership()::layout,
                 monitor::isConfirmed,
                 () -> host.paxos().gate().kept(),
@@ -136,18 +126,6 @@ public final class Purges implements Subsystem {
         sweeps.forEach(ExpiredValueSweep::start);
         reservedKeys.start();
         earlyPurge.start();
-    }
-
-    @Override
-    public void stop() {
-        cleanup.stop();
-        cleanupCheck.stop();
-        heldBack.stop();
-        tombstones.stop();
-        expiredRecordPurge.stop();
-        sweeps.forEach(ExpiredValueSweep::stop);
-        reservedKeys.stop();
-        earlyPurge.stop();
     }
 
     /**

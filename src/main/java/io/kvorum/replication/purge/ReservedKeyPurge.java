@@ -1,6 +1,6 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
@@ -29,25 +29,21 @@ final class ReservedKeyPurge {
     /** Promise floors are whole seconds, so that one scan seldom has to write the floor more than once. */
     private static final long FLOOR_STEP_MILLIS = 1_000;
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
     private final Membership membership;
     private final HintedHandoff hints;
     private final OldFiles oldFiles;
-    private Scheduler.Cancellable next = () -> {};
-    private PacedWalk walk;
 
-    ReservedKeyPurge(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            Purges.Host host,
-            HintedHandoff hints,
-            OldFiles oldFiles) {
+    ReservedKeyPurge(BackgroundContext context, Purges.Host host, HintedHandoff hints, OldFiles oldFiles) {
+
         this.hints = hints;
         this.oldFiles = oldFiles;
-        this.settings = settings;
-        this.ports = ports;
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.host = host;
         this.membership = host.members().membership();
     }
@@ -105,27 +101,21 @@ final class ReservedKeyPurge {
                         .orElseGet(Future::succeededFuture);
     }
 
-    /** Schedules the next scan, unless tombstones are kept forever. Callers outside this class call it once. */
+    /** Starts the periodic scan, unless tombstones are kept forever. Called once. */
     void start() {
         if (settings.retention().isLimited()) {
-            next = ports.scheduler().after(ExpiredRecordPurge.EVERY_MILLIS, this::begin);
+            context.scope().every(ExpiredRecordPurge.EVERY_MILLIS, this::scan);
         }
     }
 
-    void stop() {
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
-        }
-    }
-
-    private void begin() {
+    private Future<?> scan() {
         // A member whose clock is behind by the maximum skew must still accept the floor.
         long behind = settings.retention().purgeableMillis(ports.clock().wallMillis());
 
         long since = settings.retention().highestFloorMillis(behind) / FLOOR_STEP_MILLIS * FLOOR_STEP_MILLIS;
-        walk = new PacedWalk(ports, host.storage().expired(Expired.RESERVED_KEYS, since), new Visit(membership.ring()));
-        walk.start();
+        return new PacedWalk(
+                        context, host.storage().expired(Expired.RESERVED_KEYS, since), new Visit(membership.ring()))
+                .run();
     }
 
     /**
@@ -216,11 +206,6 @@ final class ReservedKeyPurge {
         @Override
         public boolean isDone() {
             return permit.isRefused() || membership.ring() != by || !mayPurge(List.of());
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            start();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.kvorum.replication.purge;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
@@ -15,7 +15,6 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +37,7 @@ public final class TombstonePurge {
     /** The minimum number of scans per retention period, so that no tombstone stays much longer than it must. */
     private static final int WALKS = 10;
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final LongFunction<RecordWalk> tombstones;
@@ -45,8 +45,6 @@ public final class TombstonePurge {
     private final Supplier<Future<List<String>>> verifyMembers;
     private final Supplier<KeyHolders> holders;
     private final Supplier<Layout> layout;
-    private Scheduler.Cancellable next = () -> {};
-    private PacedWalk walk;
     private int walks;
     /** The unresponsive members for which the last scan left tombstones in place. */
     private Set<String> lastSilent = Set.of();
@@ -68,15 +66,15 @@ public final class TombstonePurge {
      * @param layout the current layout
      */
     TombstonePurge(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
+            BackgroundContext context,
             LongFunction<RecordWalk> tombstones,
             Nodes nodes,
             Supplier<Future<List<String>>> verifyMembers,
             Supplier<KeyHolders> holders,
             Supplier<Layout> layout) {
-        this.settings = settings;
-        this.ports = ports;
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.tombstones = tombstones;
         this.nodes = nodes;
         this.verifyMembers = verifyMembers;
@@ -87,32 +85,25 @@ public final class TombstonePurge {
     /** Schedules the first scan, unless tombstones are kept forever. Called once. */
     public void start() {
         if (settings.retention().isLimited()) {
-            later(false);
+            context.scope().repeat(pauseMillis(false), this::scanDue);
         }
     }
 
-    public void stop() {
-        next.cancel();
-        if (walk != null) {
-            walk.stop();
-        }
-    }
-
-    private void later(boolean soon) {
+    private long pauseMillis(boolean soon) {
         Retention retention = settings.retention();
         long millis = Math.min(MAX_MILLIS, retention.keepMillis() / WALKS);
-        next = ports.scheduler().after(soon ? Math.min(millis, 2 * retention.underWayMillis()) : millis, this::begin);
+        return soon ? Math.min(millis, 2 * retention.underWayMillis()) : millis;
     }
 
-    private void begin() {
+    /** Yields the pause before the next scan. */
+    private Future<Long> scanDue() {
         long deletedBefore = ports.clock().wallMillis() - settings.retention().keepMillis();
         Ring ring = layout.get().ring();
         int turn = walks++;
-        walk = new PacedWalk(
-                ports,
-                tombstones.apply(deletedBefore),
-                new Visit(settings.retention(), permit(), key -> hasTurn(ring, key, turn), this::walked));
-        walk.start();
+        Visit visit = new Visit(settings.retention(), permit(), key -> hasTurn(ring, key, turn));
+        return new PacedWalk(context, tombstones.apply(deletedBefore), visit)
+                .run()
+                .map(whole -> walked(visit));
     }
 
     /**
@@ -129,21 +120,21 @@ public final class TombstonePurge {
                 verifyMembers, holders, PurgePermit.down(layout.get().ring().nodes(), ports));
     }
 
-    private void walked(Visit visit) {
+    private long walked(Visit visit) {
         Set<String> silent = visit.permit.awaited();
         if (visit.removed > 0 || !silent.equals(lastSilent)) {
             ports.listener().purgeEnded(visit.removed, silent, PurgePermit.down(silent, ports));
         }
         lastSilent = silent;
         // Retry soon after a blocked scan. A member that does not respond has usually just received an old record.
-        later(visit.isDone() || !silent.isEmpty());
+        return pauseMillis(visit.isDone() || !silent.isEmpty());
     }
 
-    /** Creates a scan, not yet started, that purges the given tombstones under a different retention. */
-    PacedWalk walkOf(RecordWalk records, Predicate<String> wanted, Retention retention, Runnable ended) {
+    /** Purges the given tombstones under a different retention. Never fails. */
+    Future<Void> scan(RecordWalk records, Predicate<String> wanted, Retention retention) {
         PurgePermit permit = permit();
-        return new PacedWalk(
-                ports, records, new Visit(retention, permit, wanted.and(permit.notHeldBack()), visit -> ended.run()));
+        Visit visit = new Visit(retention, permit, wanted.and(permit.notHeldBack()));
+        return new PacedWalk(context, records, visit).run().mapEmpty();
     }
 
     /** One scan over the tombstones, under one ring. */
@@ -151,15 +142,13 @@ public final class TombstonePurge {
         private final Ring by = layout.get().ring();
         private final Retention retention;
         private final Predicate<String> wanted;
-        private final Consumer<Visit> whenEnded;
         private final PurgePermit permit;
         private long removed;
 
-        Visit(Retention retention, PurgePermit permit, Predicate<String> wanted, Consumer<Visit> whenEnded) {
+        Visit(Retention retention, PurgePermit permit, Predicate<String> wanted) {
             this.permit = permit;
             this.retention = retention;
             this.wanted = wanted;
-            this.whenEnded = whenEnded;
         }
 
         /**
@@ -222,11 +211,6 @@ public final class TombstonePurge {
         @Override
         public boolean isDone() {
             return permit.isRefused() || !isInForce();
-        }
-
-        @Override
-        public void ended(boolean whole) {
-            whenEnded.accept(this);
         }
     }
 }

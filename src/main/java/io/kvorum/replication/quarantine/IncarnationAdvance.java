@@ -2,8 +2,9 @@ package io.kvorum.replication.quarantine;
 
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.members.Members;
@@ -37,8 +38,7 @@ public final class IncarnationAdvance {
     private final OldFiles.Host host;
     private final Members members;
     private final PurgeStatuses statuses;
-    private Scheduler.Cancellable next = () -> {};
-    private boolean stopped;
+    private final Scope scope;
 
     /**
      * The last commit before the current incarnation. {@code coveredNanos} is the latest time at which that was still
@@ -70,9 +70,10 @@ public final class IncarnationAdvance {
         }
     }
 
-    IncarnationAdvance(String self, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
-        this.self = self;
-        this.ports = ports;
+    IncarnationAdvance(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses) {
+        this.self = context.settings().self();
+        this.ports = context.ports();
+        this.scope = context.scope();
         this.host = host;
         this.members = host.members();
         this.statuses = statuses;
@@ -81,14 +82,7 @@ public final class IncarnationAdvance {
     }
 
     void start() {
-        if (!stopped) {
-            next = ports.scheduler().after(EVERY_MILLIS, () -> advance().onComplete(done -> start()));
-        }
-    }
-
-    void stop() {
-        stopped = true;
-        next.cancel();
+        scope.every(EVERY_MILLIS, () -> advance().otherwiseEmpty());
     }
 
     /**

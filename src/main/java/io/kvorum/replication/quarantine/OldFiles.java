@@ -4,13 +4,13 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
-import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.transfer.RangeTransfer;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
@@ -75,16 +75,15 @@ public final class OldFiles implements Subsystem {
             RangeTransfer transfer,
             Storage storage,
             Nodes peers,
-            Differences.Ports digests,
-            Tasks tasks) {}
+            Differences.Ports digests) {}
 
-    public OldFiles(ReplicationSettings settings, ReplicationPorts ports, Host host) {
-        this.settings = settings;
-        this.ports = ports;
+    public OldFiles(BackgroundContext context, Host host) {
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.host = host;
         statuses = new PurgeStatuses(settings, ports, host);
-        advance = new IncarnationAdvance(settings.self(), ports, host, statuses);
-        quarantine = new Quarantine(settings, ports, host, statuses);
+        advance = new IncarnationAdvance(context, host, statuses);
+        quarantine = new Quarantine(context, host, statuses);
     }
 
     @Override
@@ -96,9 +95,7 @@ public final class OldFiles implements Subsystem {
 
     @Override
     public void stop() {
-        advance.stop();
         statuses.stop();
-        quarantine.stop();
     }
 
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */

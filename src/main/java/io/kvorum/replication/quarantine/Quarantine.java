@@ -2,12 +2,13 @@ package io.kvorum.replication.quarantine;
 
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.quarantine.PurgeEvidence.Verdict;
 import io.kvorum.replication.quarantine.Witnesses.Role;
@@ -49,6 +50,7 @@ final class Quarantine implements PacedWalk.Visitor {
      */
     private static final String SET_ASIDE = "set-aside";
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final OldFiles.Host host;
@@ -58,21 +60,22 @@ final class Quarantine implements PacedWalk.Visitor {
     /** Whether all nodes have marked their tombstones with {@link #SET_ASIDE} since the time of the files. */
     private final boolean trustsDigests;
 
-    private Scheduler.Cancellable retry = () -> {};
-    private Scheduler.Cancellable firstResponses = () -> {};
+    /** The latest check, which is shown as one task. */
+    private Scope checking;
+    /** The latest attempt within {@link #checking}. */
+    private Scope attempt;
+    /** The latest scan within {@link #attempt}. */
+    private Scope scanning;
+
     private PacedWalk walk;
     /** Null while all records are checked. */
     private QuarantineSearch search;
     /** The keys of the current scan. */
     private volatile Predicate<String> wanted = key -> true;
-    /** Null while no check is running. */
+    /** Null before the first check. */
     private Task task;
 
     private int keys;
-    /** Counts the attempts at the check, so that an abandoned one can tell. */
-    private long attempts;
-
-    private boolean stopped;
 
     /** The ring at the start of the scan. */
     private Ring ring;
@@ -91,9 +94,11 @@ final class Quarantine implements PacedWalk.Visitor {
     private long keptInDoubt;
     private long keptBeforeScan;
 
-    Quarantine(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host, PurgeStatuses statuses) {
-        this.settings = settings;
-        this.ports = ports;
+    Quarantine(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses) {
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
+        this.checking = context.scope().child();
         this.host = host;
         this.members = host.members();
         this.statuses = statuses;
@@ -115,9 +120,7 @@ final class Quarantine implements PacedWalk.Visitor {
             if (speaksIndependentRanges()) {
                 members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);
             }
-            members.incarnationMonitor()
-                    .awaitFirstResponses(Future.future(timeIsUp -> firstResponses =
-                            ports.scheduler().after(settings.peerTimeoutMillis(), timeIsUp::complete)));
+            members.incarnationMonitor().awaitFirstResponses(context.scope().delay(settings.peerTimeoutMillis()));
         }
         if (settings.retention().isLimited()) {
             members.incarnationMonitor().onRejoin(this::begin);
@@ -137,50 +140,24 @@ final class Quarantine implements PacedWalk.Visitor {
         return members.levels().levels().own().speaks() >= Level.INDEPENDENT_RANGES.number();
     }
 
-    void stop() {
-        stopped = true;
-        firstResponses.cancel();
-        endWalk();
-        endTask();
-    }
-
-    private void endWalk() {
-        attempts++;
-        retry.cancel();
-        if (walk != null) {
-            walk.stop();
-        }
-        if (search != null) {
-            search.stop();
-            search = null;
-        }
-    }
-
-    private void endTask() {
-        if (task != null) {
-            task.end();
-            task = null;
-        }
-    }
-
     private void begin() {
         guardSiblings();
-        endTask();
-        task = host.tasks().begin(TaskKind.OLD_FILES_CHECK);
+        checking = checking.renew();
+        attempt = checking.child();
+        task = context.tasks().begin(TaskKind.OLD_FILES_CHECK);
+        checking.onClose(task::end);
         horizonOfFiles();
         ports.listener().checkingOldFiles(Set.of());
         walkOnceMembersAreKnown();
     }
 
     private void walkOnceMembersAreKnown() {
-        endWalk();
-        learnMembers().onComplete(learnt -> {
-            endWalk();
-            if (stopped || task == null) {
-                return;
-            }
+        attempt = attempt.renew();
+        scanning = attempt.child();
+        search = null;
+        attempt.guard(learnMembers()).onComplete(learnt -> {
             if (learnt.failed() && !isDone()) {
-                retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
+                attempt.after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
                 return;
             }
             ring = members.membership().ring();
@@ -191,23 +168,14 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     private <T> void inThisAttempt(Future<T> step, Consumer<T> then) {
-        long attempt = attempts;
-        step.onComplete((result, failure) -> {
-            if (attempt == attempts) {
-                if (failure == null) {
-                    then.accept(result);
-                } else {
-                    ended(false);
-                }
-            }
-        });
+        attempt.guard(step).onComplete(then::accept, failure -> ended(false));
     }
 
     private void checkStore(int liveKeys) {
         keys = liveKeys;
         if (trustsDigests && keys >= settings.busy().sections()) {
             search = new QuarantineSearch(
-                    settings.self(), ports, host, statuses, ring, () -> task.advanced(search.share(), 0));
+                    attempt, settings.self(), host, statuses, ring, () -> task.advanced(search.share(), 0));
             scanNextPart();
         } else {
             scan(key -> true);
@@ -227,8 +195,9 @@ final class Quarantine implements PacedWalk.Visitor {
     private void scan(Predicate<String> keysToCheck) {
         wanted = keysToCheck;
         keptBeforeScan = keptInDoubt;
-        walk = new PacedWalk(ports, host.storage()::walk, this);
-        walk.start();
+        scanning = scanning.renew();
+        walk = new PacedWalk(context.in(scanning), host.storage()::walk, this);
+        walk.run().onSuccess(this::ended);
     }
 
     /**
@@ -271,17 +240,17 @@ final class Quarantine implements PacedWalk.Visitor {
     @Override
     public Future<?> visit(List<Replicas.Held> records, PacedWalk.Part part) {
         Layout layout = members.membership().layout();
-        long attempt = attempts;
+        Scope scan = scanning;
         return horizonOfFiles()
                 .compose(own -> statuses.ofOthers()
-                        .compose(others -> attempt == attempts && search != null && search.canShortenLastPart(others)
+                        .compose(others -> scan.isOpen() && search != null && search.canShortenLastPart(others)
                                 ? searchAgain()
                                 : new Check(layout, own, others, part).run(records)))
                 .onFailure(failure -> part.failed(settings.self()));
     }
 
     private Future<Void> searchAgain() {
-        walk.stop();
+        scanning.close();
         keptInDoubt = keptBeforeScan;
         scanNextPart();
         return Future.succeededFuture();
@@ -319,20 +288,19 @@ final class Quarantine implements PacedWalk.Visitor {
         return !members.incarnationMonitor().incarnations().isQuarantined();
     }
 
-    @Override
-    public void ended(boolean whole) {
+    private void ended(boolean whole) {
         if (!isDone()
                 && (!whole || !ring.members().equals(members.membership().ring().members()))) {
             task.failed();
-            retry = ports.scheduler().after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
+            attempt.after(RETRY_MILLIS, this::walkOnceMembersAreKnown);
             return;
         }
         if (!isDone() && search != null && !search.isAtLastPart()) {
             scanNextPart();
             return;
         }
-        endWalk();
-        endTask();
+        checking.close();
+        search = null;
         ports.listener().checkedOldFiles(keptInDoubt);
         if (!isDone()) {
             members.incarnationMonitor().endQuarantine();

@@ -2,7 +2,7 @@ package io.kvorum.replication.quarantine;
 
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Member;
-import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.digest.OccupiedRanges;
 import io.kvorum.replication.quarantine.PurgeStatus.State;
@@ -35,7 +35,7 @@ final class QuarantineSearch {
     private static final double DENSE_SHARE = 1.0 / 16;
 
     private final String self;
-    private final ReplicationPorts ports;
+    private final Scope scope;
     private final OldFiles.Host host;
     private final PurgeStatuses statuses;
     private final Ring ring;
@@ -54,29 +54,19 @@ final class QuarantineSearch {
     private Turn turn;
 
     private boolean isAtLastPart;
-    private boolean stopped;
 
     /** The search at one start of one replica. */
     private record Turn(Member replica, Incarnation incarnation, Differences search) {}
 
-    /** @param advanced called while a step makes progress, but not after {@link #stop} */
+    /** @param advanced called while a step makes progress, until the scope closes */
     QuarantineSearch(
-            String self,
-            ReplicationPorts ports,
-            OldFiles.Host host,
-            PurgeStatuses statuses,
-            Ring ring,
-            Runnable advanced) {
+            Scope scope, String self, OldFiles.Host host, PurgeStatuses statuses, Ring ring, Runnable advanced) {
         this.self = self;
-        this.ports = ports;
+        this.scope = scope;
         this.host = host;
         this.statuses = statuses;
         this.ring = ring;
-        this.digests = host.digests().reportingPolls(() -> {
-            if (!stopped) {
-                advanced.run();
-            }
-        });
+        this.digests = host.digests().reportingPolls(scope, advanced);
     }
 
     /** Whether the part that was returned last ends the search. */
@@ -104,17 +94,9 @@ final class QuarantineSearch {
     /** Yields the keys of the next part; empty if a step has found none. Fails only if this node's storage does. */
     Future<Optional<Predicate<String>>> next() {
         if (uncompared == null) {
-            return OccupiedRanges.find(digests, KeyRanges.ALL).compose(this::begin);
+            return OccupiedRanges.find(scope, digests, KeyRanges.ALL).compose(this::begin);
         }
-        return turn == null ? statuses.ofOthers().compose(this::nextTurn) : step();
-    }
-
-    /** Stops sending requests. The future of {@link #next} may then never complete. */
-    void stop() {
-        stopped = true;
-        if (turn != null) {
-            turn.search().stop();
-        }
+        return turn == null ? scope.guard(statuses.ofOthers()).compose(this::nextTurn) : step();
     }
 
     private Future<Optional<Predicate<String>>> begin(KeyRanges occupied) {
@@ -131,7 +113,7 @@ final class QuarantineSearch {
         Optional<String> node =
                 left.keySet().stream().filter(any -> isCandidate(any, others)).findFirst();
         isAtLastPart = node.isEmpty();
-        if (isAtLastPart || stopped) {
+        if (isAtLastPart) {
             boolean isDense = uncompared.share() > DENSE_SHARE * occupiedShare;
             return Future.succeededFuture(isDense ? Optional.of(uncompared::contains) : keysOf(uncompared));
         }
@@ -139,7 +121,7 @@ final class QuarantineSearch {
         turn = new Turn(
                 host.members().membership().topology().lastKnown(id).orElseThrow(),
                 incarnationOf(id).orElseThrow(),
-                new Differences(digests, id, left.get(id), Differences.Side.OWN));
+                new Differences(scope, digests, id, left.get(id), Differences.Side.OWN));
         return step();
     }
 
@@ -195,10 +177,8 @@ final class QuarantineSearch {
     }
 
     private Future<Optional<Predicate<String>>> failed(Turn of) {
-        of.search().stop();
         turn = null;
         failures.merge(of.replica().id(), 1, Integer::sum);
-        return Future.<Void>future(paused -> ports.scheduler().after(RETRY_MILLIS, paused::complete))
-                .compose(paused -> stopped ? Future.succeededFuture(Optional.empty()) : next());
+        return scope.delay(RETRY_MILLIS).compose(paused -> next());
     }
 }

@@ -1,15 +1,17 @@
 package io.kvorum.replication.repair;
 
 import io.kvorum.cluster.Topology;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.digest.Differences;
-import io.kvorum.replication.task.Tasks;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
+import io.vertx.core.Future;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,7 @@ public final class AntiEntropy implements TopologyListener {
 
     static final long ALL_DUE_MILLIS = TimeUnit.DAYS.toMillis(1);
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final RecordWalk walk;
@@ -53,8 +56,10 @@ public final class AntiEntropy implements TopologyListener {
      */
     private final Map<String, Integer> due = new ConcurrentSkipListMap<>();
 
-    private Scheduler.Cancellable check = () -> {};
-    private Comparison comparison;
+    /** The periodic check, and the comparison that it has begun. */
+    private Scope checks;
+
+    private boolean isComparing;
     /** When all nodes last became due, on the monotonic clock. */
     private long allDueNanos;
     /**
@@ -75,34 +80,22 @@ public final class AntiEntropy implements TopologyListener {
      * @param walk scans this node's records
      * @param ring the ring of the current topology
      */
-    public AntiEntropy(
-            ReplicationSettings settings,
-            ReplicationPorts ports,
-            RecordWalk walk,
-            Differences.Ports digests,
-            Tasks tasks,
-            Supplier<Ring> ring) {
-        this.settings = settings;
-        this.ports = ports;
+    public AntiEntropy(BackgroundContext context, RecordWalk walk, Differences.Ports digests, Supplier<Ring> ring) {
+
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.walk = walk;
         this.digests = digests;
-        this.progress = new ComparisonProgress(tasks);
+        this.progress = new ComparisonProgress(context.tasks());
+        this.checks = context.scope().child();
         this.ring = ring;
     }
 
     /** Makes all other nodes due, and starts the periodic check. Called once. */
     public void start() {
         missedByAll();
-        checkLater();
-    }
-
-    /** Stops the periodic check and any comparison in progress. */
-    public void stop() {
-        check.cancel();
-        progress.end();
-        if (comparison != null) {
-            comparison.stop();
-        }
+        restartChecks();
     }
 
     /** Makes a node due because it missed records for which no hint exists. */
@@ -136,12 +129,10 @@ public final class AntiEntropy implements TopologyListener {
         follow(after);
         boolean keysMoved =
                 !before.members().equals(now.members()) || !before.placement().equals(now.placement());
-        if (comparison != null && (isCopying || keysMoved)) {
+        if (isComparing && (isCopying || keysMoved)) {
             // The comparison would take the records that former replicas remove for missing ones. And if this node has
             // left, the next one must follow the stricter rule for such a node.
-            comparison.stop();
-            comparison = null;
-            checkLater();
+            restartChecks();
         }
     }
 
@@ -160,15 +151,18 @@ public final class AntiEntropy implements TopologyListener {
         return compared.get();
     }
 
-    private void checkLater() {
-        check = ports.scheduler().after(CHECK_MILLIS, this::check);
+    private void restartChecks() {
+        checks = checks.renew();
+        isComparing = false;
+        checks.onClose(progress::end);
+        checks.every(CHECK_MILLIS, this::check);
     }
 
     private long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - nanos);
     }
 
-    private void check() {
+    private Future<?> check() {
         if (millisSince(allDueNanos) >= ALL_DUE_MILLIS || (received && millisSince(receivedNanos) >= CHECK_MILLIS)) {
             missedByAll();
             received = false;
@@ -177,17 +171,21 @@ public final class AntiEntropy implements TopologyListener {
         now.keySet().removeIf(node -> !ports.replicas().isUp(node));
         if (now.isEmpty() || isCopying) {
             progress.end();
-            checkLater();
-            return;
+            return Future.succeededFuture();
         }
-        comparison = new Comparison(now.keySet(), ring.get(), settings, ports, walk, digests, progress, this::missed);
-        comparison.start().onComplete(ended -> {
+        return checks.inChild(scope -> compare(scope, now));
+    }
+
+    private Future<Set<String>> compare(Scope scope, Map<String, Integer> now) {
+        isComparing = true;
+        Comparison comparison =
+                new Comparison(context.in(scope), now.keySet(), ring.get(), walk, digests, progress, this::missed);
+        return comparison.run().andThen(ended -> {
             compared.addAndGet(comparison.compared());
-            comparison = null;
+            isComparing = false;
             // A node that became due again meanwhile stays due, because the scan may already have passed the record
             // that it missed.
             ended.result().forEach(node -> due.remove(node, now.get(node)));
-            checkLater();
         });
     }
 }

@@ -1,8 +1,8 @@
 package io.kvorum.replication.repair;
 
-import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.ReadTally;
 import io.kvorum.quorum.RepairPlan;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReadRepair;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.Replicas;
@@ -51,6 +51,7 @@ final class Comparison implements PacedWalk.Visitor {
      */
     private final KeyRanges ownRanges;
 
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Consumer<String> whenMissed;
@@ -72,8 +73,6 @@ final class Comparison implements PacedWalk.Visitor {
     /** The latest scan; null before the first. */
     private PacedWalk walk;
 
-    private Scheduler.Cancellable rest = () -> {};
-    private boolean stopped;
     private long compared;
     private long repaired;
 
@@ -84,30 +83,30 @@ final class Comparison implements PacedWalk.Visitor {
      * @param whenMissed told of further replicas that may lack a record that the comparison found
      */
     Comparison(
+            BackgroundContext context,
             Set<String> others,
             Ring ring,
-            ReplicationSettings settings,
-            ReplicationPorts ports,
             RecordWalk records,
             Differences.Ports digests,
             ComparisonProgress progress,
             Consumer<String> whenMissed) {
+        this.context = context;
+        this.settings = context.settings();
+        this.ports = context.ports();
         this.others = new TreeSet<>(others);
         this.left = List.copyOf(others).iterator();
         this.ring = ring;
         this.isMember = ring.nodes().contains(settings.self());
         this.ownRanges = isMember ? ring.rangesOf(settings.self()) : KeyRanges.ALL;
-        this.settings = settings;
-        this.ports = ports;
         this.records = records;
-        this.digests = digests.reportingPolls(this::polled);
+        this.digests = digests.reportingPolls(context.scope(), progress::polled);
         this.progress = progress;
         this.whenMissed = whenMissed;
         this.repair = new ReadRepair(settings, ports);
     }
 
     /** Yields the nodes with which all records were compared and repaired. Never fails. */
-    Future<Set<String>> start() {
+    Future<Set<String>> run() {
         ports.listener().comparing(Set.copyOf(others));
         Map<String, KeyRanges> shared = new TreeMap<>();
         others.forEach(other -> shared.put(other, sharedWith(other)));
@@ -120,12 +119,6 @@ final class Comparison implements PacedWalk.Visitor {
         return ring.rangesOf(other).within(ownRanges);
     }
 
-    private void polled() {
-        if (!stopped && !end.future().isComplete()) {
-            progress.polled();
-        }
-    }
-
     /**
      * Searches one node at a time, because in a large cluster searching all at once would stall the event loop. The
      * findings of short searches share one scan, while a long search alternates with scans.
@@ -135,7 +128,7 @@ final class Comparison implements PacedWalk.Visitor {
             continueSearch();
         } else if (left.hasNext()) {
             searched = left.next();
-            search = new Differences(digests, searched, sharedWith(searched), Differences.Side.OWN);
+            search = new Differences(context.scope(), digests, searched, sharedWith(searched), Differences.Side.OWN);
             continueSearch();
         } else {
             search = null;
@@ -145,9 +138,6 @@ final class Comparison implements PacedWalk.Visitor {
 
     private void continueSearch() {
         search.next().onComplete((found, failure) -> {
-            if (stopped) {
-                return;
-            }
             if (failure != null) {
                 others.remove(searched);
             } else {
@@ -155,31 +145,18 @@ final class Comparison implements PacedWalk.Visitor {
                 progress.searched(searched, search.searched(), Math.max(found.count(), search.foundRecords()));
             }
             boolean scansNow = failure == null && search.hasNext() && !found.isEmpty();
-            rest = ports.scheduler().after(REST_MILLIS, scansNow ? this::scan : this::searchNext);
+            context.scope().after(REST_MILLIS, scansNow ? this::scan : this::searchNext);
         });
     }
 
     private void scan() {
-        walk = new PacedWalk(ports, records, this);
-        walk.start();
+        walk = new PacedWalk(context, records, this);
+        walk.run().onSuccess(this::scanned);
     }
 
     /** The number of records that have been compared one by one. */
     long compared() {
         return compared;
-    }
-
-    /** Abandons the comparison. The future of {@link #start} then never completes. */
-    void stop() {
-        stopped = true;
-        progress.end();
-        rest.cancel();
-        if (search != null) {
-            search.stop();
-        }
-        if (walk != null) {
-            walk.stop();
-        }
     }
 
     @Override
@@ -215,8 +192,7 @@ final class Comparison implements PacedWalk.Visitor {
         absent.addAll(nodes);
     }
 
-    @Override
-    public void ended(boolean whole) {
+    private void scanned(boolean whole) {
         compared += walk.visited();
         progress.scanned();
         boolean canGoOn = whole && !full.contains(settings.self());

@@ -1,6 +1,6 @@
 package io.kvorum.replication.repair;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Scope;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,21 +25,19 @@ public final class OpenPromises {
 
     private static final long RETRY_MILLIS = 1_000;
 
-    private final Scheduler scheduler;
+    private final Scope scope;
     private final Function<String, Future<?>> rewrite;
     private final Map<String, Future<?>> underWay = new HashMap<>();
     /** The keys whose first round failed or could not start. They are processed one at a time. */
     private final Set<String> keys = new LinkedHashSet<>();
-
-    private boolean stopped;
 
     /**
      * Creates the service with an empty queue.
      *
      * @param rewrite runs a Paxos round that writes a key's current state again
      */
-    public OpenPromises(Scheduler scheduler, Function<String, Future<?>> rewrite) {
-        this.scheduler = scheduler;
+    public OpenPromises(Scope scope, Function<String, Future<?>> rewrite) {
+        this.scope = scope;
         this.rewrite = rewrite;
     }
 
@@ -51,7 +49,7 @@ public final class OpenPromises {
         if (underWay.containsKey(key)) {
             return underWay.get(key);
         }
-        if (stopped || underWay.size() == MAX_AT_ONCE || keys.contains(key)) {
+        if (!scope.isOpen() || underWay.size() == MAX_AT_ONCE || keys.contains(key)) {
             add(key);
             return Future.succeededFuture();
         }
@@ -67,27 +65,20 @@ public final class OpenPromises {
 
     private void add(String key) {
         if (keys.size() < MAX_KEYS && keys.add(key) && keys.size() == 1) {
-            scheduler.after(0, this::next);
+            scope.after(0, this::next);
         }
-    }
-
-    /** Starts no more rounds. */
-    public void stop() {
-        stopped = true;
     }
 
     private void next() {
-        if (stopped) {
-            return;
-        }
+
         String key = keys.iterator().next();
         rewrite.apply(key).onComplete(ended -> {
             keys.remove(key);
             if (ended.failed()) {
                 keys.add(key);
-                scheduler.after(RETRY_MILLIS, this::next);
+                scope.after(RETRY_MILLIS, this::next);
             } else if (!keys.isEmpty()) {
-                scheduler.after(0, this::next);
+                scope.after(0, this::next);
             }
         });
     }

@@ -18,12 +18,6 @@ public record Repair(AntiEntropy antiEntropy, HintedHandoff hintedHandoff, OpenP
     }
 
     @Override
-    public void stop() {
-        antiEntropy.stop();
-        openPromises.stop();
-    }
-
-    @Override
     public void changed(Topology after, Ring before, Ring now) {
         antiEntropy.changed(after, before, now);
         if (after.layout().last() != null && copies(now) > copies(before)) {

@@ -2,7 +2,7 @@ package io.kvorum.replication.transfer;
 
 import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Member;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.BucketScans;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.KeyRanges;
@@ -35,6 +35,7 @@ final class DifferencePull {
     /** A member refuses the calls of a node that has left once it has not called that node for a while. */
     private static final long KEEP_ALIVE_MILLIS = 10_000;
 
+    private final Scope scope;
     private final Member source;
     private final boolean hasLeft;
     private final TransferRun.Wanted wanted;
@@ -44,16 +45,9 @@ final class DifferencePull {
     private final Differences.Ports digests;
     private final IntConsumer whenReceived;
     private final Promise<Void> compared = Promise.promise();
-    private Runnable stopStep = () -> {};
-    private Runnable stopSearch = () -> {};
-    /** Gives up the claim or the turn that this pull holds, which it has or has not finished using. */
-    private Consumer<Boolean> release = failed -> {};
 
-    private Scheduler.Cancellable keepAlive = () -> {};
     /** The ranges that the source has sent completely during this attempt, which need no comparison. */
     private KeyRanges copiedWhole = KeyRanges.NONE;
-
-    private boolean stopped;
 
     /** @param whenReceived told the number of records in each page that has reached the disk */
     DifferencePull(
@@ -63,13 +57,14 @@ final class DifferencePull {
             TransferOffer offer,
             RangeTransfer.Ports ports,
             IntConsumer whenReceived) {
+        this.scope = new Scope(ports.scheduler());
         this.source = source;
         this.hasLeft = hasLeft;
         this.wanted = wanted;
         this.offer = offer;
         this.progress = wanted.progress();
         this.ports = ports;
-        this.digests = ports.digests().apply(source).reportingPolls(() -> progress.advanced(source.id(), 0));
+        this.digests = ports.digests().apply(source).reportingPolls(scope, () -> progress.advanced(source.id(), 0));
         this.whenReceived = whenReceived;
     }
 
@@ -78,7 +73,7 @@ final class DifferencePull {
         if (offer.state() == TransferPage.State.WHOLE) {
             copyOrWait();
         } else {
-            ports.scheduler().after(INCOMPLETE_WAITS_MILLIS, () -> awaitTurn(this::compare));
+            scope.after(INCOMPLETE_WAITS_MILLIS, () -> awaitTurn(this::compare));
         }
         return compared.future()
                 .compose(all -> askForOffer())
@@ -93,21 +88,11 @@ final class DifferencePull {
 
     /** Stops sending requests. The future of {@link #start} may then never complete. */
     void stop() {
-        stopped = true;
-        keepAlive.cancel();
-        stopStep.run();
-        stopSearch.run();
-        release(true);
-    }
-
-    private void release(boolean failed) {
-        Consumer<Boolean> held = release;
-        release = again -> {};
-        held.accept(failed);
+        scope.close();
     }
 
     private void fail(Throwable failure) {
-        release(true);
+        scope.close();
         compared.tryFail(failure);
     }
 
@@ -117,39 +102,35 @@ final class DifferencePull {
 
     /** A node that has left goes first, because the members may end the transfer, and the operator then stops it. */
     private void awaitTurn(Runnable action) {
-        if (hasLeft && !stopped) {
-            keepAliveLater();
+        Scope waiting = scope.child();
+        if (hasLeft) {
+            waiting.every(KEEP_ALIVE_MILLIS, () -> {
+                askForOffer();
+                return Future.succeededFuture();
+            });
         }
         progress.whenIdle(hasLeft, () -> {
-            keepAlive.cancel();
-            action.run();
-        });
-    }
-
-    private void keepAliveLater() {
-        keepAlive = ports.scheduler().after(KEEP_ALIVE_MILLIS, () -> {
-            askForOffer();
-            keepAliveLater();
+            if (waiting.isOpen()) {
+                waiting.close();
+                action.run();
+            }
         });
     }
 
     private void copyOr(Runnable otherwise) {
-        if (stopped) {
-            return;
-        }
+
         CopyPositions.Position claim =
                 progress.claim(source.id(), BulkCopy.maxShare(offer, progress.heldBy(source.id())));
         if (claim.ranges().isEmpty()) {
             otherwise.run();
             return;
         }
-        release = failed -> progress.release(claim.ranges(), failed);
         BulkCopy copy = new BulkCopy(claim, offer, progress.heldBy(source.id()));
-        BucketScans scans = new BucketScans(digests);
-        stopStep = scans::stop;
-        scans.countOwn(copy.sample())
-                .compose(present -> stopped ? Future.succeededFuture() : copy(claim, copy, present))
-                .onComplete(copied -> afterCopy(), this::fail);
+        Scope claimed = scope.child();
+        Future<Void> copied =
+                new BucketScans(scope, digests).countOwn(copy.sample()).compose(present -> copy(claim, copy, present));
+        claimed.onClose(() -> progress.release(claim.ranges(), !copied.succeeded()));
+        copied.onComplete(done -> afterCopy(claimed), this::fail);
     }
 
     private Future<Void> copy(CopyPositions.Position claim, BulkCopy copy, long present) {
@@ -166,31 +147,25 @@ final class DifferencePull {
     }
 
     /** Claims more before it releases the finished claim, because a waiting source would be compared in between. */
-    private void afterCopy() {
-        Consumer<Boolean> finished = release;
-        release = failed -> {};
+    private void afterCopy(Scope claimed) {
         copyOrWait();
-        finished.accept(false);
+        claimed.close();
     }
 
     private void compare() {
-        if (stopped) {
-            return;
-        }
+
         progress.setComparing(true);
-        release = failed -> progress.setComparing(false);
+        Scope turn = scope.child();
+        turn.onClose(() -> progress.setComparing(false));
         Differences search =
-                new Differences(digests, source.id(), wanted.ranges().minus(copiedWhole), Differences.Side.OTHER);
-        stopSearch = search::stop;
-        continueWith(search);
+                new Differences(turn, digests, source.id(), wanted.ranges().minus(copiedWhole), Differences.Side.OTHER);
+        continueWith(search, turn);
     }
 
-    private void continueWith(Differences search) {
-        if (stopped) {
-            return;
-        }
+    private void continueWith(Differences search, Scope turn) {
+
         if (!search.hasNext()) {
-            release(false);
+            turn.close();
             compared.complete();
             return;
         }
@@ -198,13 +173,13 @@ final class DifferencePull {
                 .compose(this::fetchDiffering)
                 .compose(fetched -> {
                     progress.compared(source.id(), search.searched());
-                    return progress.advanced(source.id(), 0);
+                    return turn.guard(progress.advanced(source.id(), 0));
                 })
-                .onComplete(allowed -> continueWith(search), this::fail);
+                .onComplete(allowed -> continueWith(search, turn), this::fail);
     }
 
     private Future<Void> fetchDiffering(KeyRanges differing) {
-        if (stopped || differing.isEmpty()) {
+        if (differing.isEmpty()) {
             return Future.succeededFuture();
         }
         KeyRanges first = differing.count() <= MAX_RANGES ? differing : differing.before(differing.start(MAX_RANGES));
@@ -214,12 +189,11 @@ final class DifferencePull {
     }
 
     private Future<Void> fetch(KeyRanges ranges, TransferScan scan, Consumer<TransferPage> whenMerged) {
-        PagedPull pull = new PagedPull(source, wanted.request().of(ranges, scan), ports, page -> {
+        PagedPull pull = new PagedPull(scope, source, wanted.request().of(ranges, scan), ports, page -> {
             whenReceived.accept(page.records().size());
             whenMerged.accept(page);
             return progress.advanced(source.id(), page.bytes());
         });
-        stopStep = pull::stop;
-        return pull.start();
+        return pull.run();
     }
 }

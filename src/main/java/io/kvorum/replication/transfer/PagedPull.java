@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -13,6 +14,7 @@ final class PagedPull {
     /** After so many failures in a row, another source gets the chance to deliver the records. */
     private static final int ATTEMPTS = 3;
 
+    private final Scope scope;
     private final Member source;
     private final RangeTransfer.Ports ports;
     private final Function<TransferPage, Future<Void>> whenMerged;
@@ -22,7 +24,6 @@ final class PagedPull {
     private long records;
     private int failures;
     private int refusals;
-    private boolean stopped;
 
     /**
      * Prepares the pull.
@@ -30,10 +31,12 @@ final class PagedPull {
      * @param whenMerged called when a page is on disk; the pull continues when its result completes
      */
     PagedPull(
+            Scope scope,
             Member source,
             TransferRequest request,
             RangeTransfer.Ports ports,
             Function<TransferPage, Future<Void>> whenMerged) {
+        this.scope = scope;
         this.source = source;
         this.request = request;
         this.ports = ports;
@@ -41,31 +44,22 @@ final class PagedPull {
     }
 
     /** Completes when all records are on disk. */
-    Future<Void> start() {
+    Future<Void> run() {
         next();
         return end.future();
     }
 
-    /** Stops sending requests and merging pages. The future of {@link #start} then never completes. */
-    void stop() {
-        stopped = true;
-    }
-
     private void next() {
-        if (stopped) {
-            return;
-        }
-        ports.source().next(source, request, cursor).onComplete(this::merge, this::failed);
+
+        scope.guard(ports.source().next(source, request, cursor)).onComplete(this::merge, this::failed);
     }
 
     private void merge(TransferPage page) {
-        if (stopped) {
-            return;
-        }
-        ports.merge().apply(page.records()).onComplete(done -> merged(page), refusal -> {
+
+        scope.guard(ports.merge().apply(page.records())).onComplete(done -> merged(page), refusal -> {
             // This node's storage refuses pages while it catches up on compactions. That is no failure of the source.
             if (ReplicaFailures.is(refusal, FailureCode.OVERLOADED)) {
-                ports.scheduler().after(ports.backoff().delayMillis(++refusals), this::next);
+                scope.after(ports.backoff().delayMillis(++refusals), this::next);
             } else {
                 failed(refusal);
             }
@@ -73,9 +67,7 @@ final class PagedPull {
     }
 
     private void merged(TransferPage page) {
-        if (stopped) {
-            return;
-        }
+
         failures = 0;
         refusals = 0;
         records += page.records().size();
@@ -86,23 +78,21 @@ final class PagedPull {
             end.fail(new IllegalStateException("Expected " + page.total() + " records, but received " + records));
             return;
         }
-        whenMerged.apply(page).onSuccess(allowed -> {
+        scope.guard(whenMerged.apply(page)).onSuccess(allowed -> {
             if (cursor != null) {
                 next();
-            } else if (!stopped) {
+            } else {
                 end.complete();
             }
         });
     }
 
     private void failed(Throwable failure) {
-        if (stopped) {
-            return;
-        }
+
         if (++failures == ATTEMPTS || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
             end.fail(failure);
         } else {
-            ports.scheduler().after(ports.backoff().delayMillis(failures), this::next);
+            scope.after(ports.backoff().delayMillis(failures), this::next);
         }
     }
 }

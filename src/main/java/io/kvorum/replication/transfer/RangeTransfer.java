@@ -122,6 +122,11 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         whenSettled = listener;
     }
 
+    /** The ports, which the copies of a move share. */
+    public Ports ports() {
+        return ports;
+    }
+
     private Member member(String id) {
         return current.find(id).orElse(null);
     }

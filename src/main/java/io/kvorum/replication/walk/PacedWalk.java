@@ -1,9 +1,11 @@
 package io.kvorum.replication.walk;
 
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
+import io.kvorum.replication.Scope;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,9 +34,10 @@ public final class PacedWalk {
     private static final int ATTEMPTS = 5;
 
     private final ReplicationPorts ports;
+    private final Scope scope;
     private final RecordWalk records;
     private final Visitor visitor;
-    private Scheduler.Cancellable rest = () -> {};
+    private final Promise<Boolean> ended = Promise.promise();
     private RecordWalk.Page page;
     /** The number of records of the current page that have been visited. */
     private int done;
@@ -47,7 +50,6 @@ public final class PacedWalk {
 
     private int failedAttempts;
     private long visited;
-    private boolean stopped;
 
     /** The work that a scan does for its records. */
     public interface Visitor {
@@ -67,9 +69,9 @@ public final class PacedWalk {
 
         /**
          * Reports nodes that failed repeatedly. The same records are then visited again, and the visit must do without
-         * these nodes.
+         * these nodes. Never called if the visitor reports no failed nodes.
          */
-        void giveUp(Set<String> nodes);
+        default void giveUp(Set<String> nodes) {}
 
         /**
          * Reports a step that has succeeded: records of this size have been visited, or none were found in a page. The
@@ -81,12 +83,6 @@ public final class PacedWalk {
 
         /** Whether the scan should end now, wherever it is. */
         boolean isDone();
-
-        /**
-         * Called once at the end, unless the scan was stopped. {@code whole} is false if some records could not be
-         * read.
-         */
-        void ended(boolean whole);
     }
 
     /** The outcome of visiting one batch of records, as the visitor reports it. */
@@ -112,20 +108,19 @@ public final class PacedWalk {
         return Future.join(all);
     }
 
-    public PacedWalk(ReplicationPorts ports, RecordWalk records, Visitor visitor) {
-        this.ports = ports;
+    public PacedWalk(BackgroundContext context, RecordWalk records, Visitor visitor) {
+        this.ports = context.ports();
+        this.scope = context.scope();
         this.records = records;
         this.visitor = visitor;
     }
 
-    public void start() {
-        goOn();
-    }
-
-    /** Abandons the scan without calling {@link Visitor#ended}. */
-    public void stop() {
-        stopped = true;
-        rest.cancel();
+    /** Scans until the end, or until the scope closes. Yields false if some records could not be read. Never fails. */
+    public Future<Boolean> run() {
+        if (scope.isOpen()) {
+            goOn();
+        }
+        return ended.future();
     }
 
     /** The number of records that have been visited, including those for which a node was given up. */
@@ -135,7 +130,7 @@ public final class PacedWalk {
 
     private void goOn() {
         if (visitor.isDone()) {
-            visitor.ended(true);
+            ended.complete(true);
         } else if (page == null) {
             turn(null);
         } else if (done < page.records().size()) {
@@ -143,24 +138,20 @@ public final class PacedWalk {
         } else if (page.cursor() != null) {
             turn(page.cursor());
         } else {
-            visitor.ended(true);
+            ended.complete(true);
         }
     }
 
     private void turn(String cursor) {
         long since = ports.clock().nanoTime();
-        records.next(cursor == null ? visitor.wanted() : visitor::wants, cursor)
+        scope.guard(records.next(cursor == null ? visitor.wanted() : visitor::wants, cursor))
                 .onComplete(
                         next -> {
                             page = next;
                             done = 0;
                             restSince(since, 0);
                         },
-                        lost -> {
-                            if (!stopped) {
-                                visitor.ended(false);
-                            }
-                        });
+                        lost -> ended.complete(false));
     }
 
     private List<Replicas.Held> part() {
@@ -175,7 +166,7 @@ public final class PacedWalk {
     private void visit(List<Replicas.Held> records) {
         long since = ports.clock().nanoTime();
         Part part = new Part();
-        visitor.visit(records, part).onComplete(ended -> {
+        scope.guard(visitor.visit(records, part)).onComplete(outcome -> {
             if (part.failed.isEmpty()) {
                 done += records.size();
                 visited += records.size();
@@ -195,21 +186,13 @@ public final class PacedWalk {
                 visitor.giveUp(part.failed);
                 failedAttempts = 0;
             }
-            rest(LONGEST_REST_MILLIS);
+            scope.after(LONGEST_REST_MILLIS, this::goOn);
         });
     }
 
     private void restSince(long nanos, long bytes) {
         long worked = TimeUnit.NANOSECONDS.toMillis(ports.clock().nanoTime() - nanos);
-        if (!stopped) {
-            visitor.advanced(bytes)
-                    .onSuccess(allowed -> rest(Math.min(LONGEST_REST_MILLIS, Math.max(1, RESTS * worked))));
-        }
-    }
-
-    private void rest(long millis) {
-        if (!stopped) {
-            rest = ports.scheduler().after(millis, this::goOn);
-        }
+        long rest = Math.min(LONGEST_REST_MILLIS, Math.max(1, RESTS * worked));
+        visitor.advanced(bytes).onSuccess(allowed -> scope.after(rest, this::goOn));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.Buckets;
 import io.kvorum.ring.KeyHash;
 import io.kvorum.ring.KeyRanges;
@@ -78,9 +79,9 @@ class DifferingBucketsTest {
     }
 
     private Future<KeyRanges> narrowed(BucketDigests.Source nodes, Differences.Side side) {
-        Differences.Ports ports =
-                new Differences.Ports("self", null, nodes, time.scheduler(), 0).reportingPolls(() -> reports++);
-        Future<KeyRanges> found = rest(new DifferingBuckets(ports, "other", side, sections));
+        Scope scope = new Scope(time.scheduler());
+        Differences.Ports ports = new Differences.Ports("self", null, nodes, 0).reportingPolls(scope, () -> reports++);
+        Future<KeyRanges> found = rest(new DifferingBuckets(scope, ports, "other", side, sections));
         time.advance(60_000);
         return found;
     }

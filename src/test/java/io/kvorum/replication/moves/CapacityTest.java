@@ -8,15 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.cluster.Applicant.Room;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.status.NodeStatus;
-import io.kvorum.replication.Replicas;
 import io.kvorum.replication.members.Membership;
-import io.kvorum.replication.purge.BulkRemoval;
-import io.kvorum.replication.walk.RecordWalk;
-import io.kvorum.ring.KeyRanges;
 import io.kvorum.testing.NodeStatuses;
 import io.kvorum.testing.Rings;
 import io.vertx.core.Future;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** The capacity checks of changes beside a dead member. One copy of all keys takes 100 MiB, and the member d is dead. */
@@ -77,31 +72,6 @@ class CapacityTest implements MovePorts {
                 ? Future.succeededFuture(
                         NodeStatuses.basic(NodeStatus.UP, null, null, 1, null, null, null, used, limitBytes, null))
                 : Future.failedFuture("down");
-    }
-
-    @Override
-    public Future<RecordWalk.Page> walk(String cursor) {
-        throw new AssertionError("A capacity check reads no records");
-    }
-
-    @Override
-    public Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed) {
-        throw new AssertionError("A capacity check removes no records");
-    }
-
-    @Override
-    public Future<Long> beginBulkRemoval(KeyRanges ranges, BooleanSupplier isAllowed) {
-        throw new AssertionError("A capacity check removes no records");
-    }
-
-    @Override
-    public Future<BulkRemoval.Step> removeNext(BulkRemoval.Request request) {
-        throw new AssertionError("A capacity check removes no records");
-    }
-
-    @Override
-    public Future<Void> persistRemovals() {
-        throw new AssertionError("A capacity check removes no records");
     }
 
     @Override

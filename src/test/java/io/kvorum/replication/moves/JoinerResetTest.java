@@ -7,6 +7,7 @@ import io.kvorum.cluster.status.NodeStatus;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Replicas;
 import io.kvorum.replication.purge.BulkRemoval;
+import io.kvorum.replication.purge.CleanupStorage;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.testing.RecordedTasks;
@@ -16,11 +17,12 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A joining node with one leftover record, whose removal waits for the store's thread. */
-class JoinerResetTest implements MovePorts {
+class JoinerResetTest implements MovePorts, CleanupStorage {
     private static final List<Replicas.Held> LEFTOVERS =
             List.of(InstantReplicas.held(Versions.first("key", "node1@a", 1_000, "v")));
 
@@ -34,7 +36,7 @@ class JoinerResetTest implements MovePorts {
     @ValueSource(booleans = {false, true})
     void removal_that_still_waits_when_the_node_becomes_a_member_is_no_longer_allowed(boolean inBulk) {
         isReturnedByBulkRemoval = inBulk;
-        new JoinerReset(this, new RecordedTasks(), () -> isOutsider, () -> true).advance();
+        new JoinerReset(this, this, new RecordedTasks(), () -> isOutsider, () -> true).advance();
         assertThat(waiting).singleElement().matches(BooleanSupplier::getAsBoolean);
 
         isOutsider = false;
@@ -43,19 +45,24 @@ class JoinerResetTest implements MovePorts {
     }
 
     @Override
-    public Future<RecordWalk.Page> walk(String cursor) {
+    public Future<Integer> liveKeys() {
+        throw new AssertionError("A reset removes tombstones too");
+    }
+
+    @Override
+    public Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor) {
         return Future.succeededFuture(new RecordWalk.Page(LEFTOVERS, isReturnedByBulkRemoval ? "more" : null));
     }
 
     @Override
-    public Future<?> remove(Replicas.Held held, BooleanSupplier isAllowed) {
+    public Future<Boolean> remove(Replicas.Held held, BooleanSupplier isAllowed) {
         if (isReturnedByBulkRemoval) {
             // The record of the first page, which precedes the bulk removal.
             isReturnedByBulkRemoval = false;
             return Future.succeededFuture();
         }
         waiting.add(isAllowed);
-        return Promise.promise().future();
+        return Promise.<Boolean>promise().future();
     }
 
     @Override

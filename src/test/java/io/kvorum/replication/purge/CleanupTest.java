@@ -6,6 +6,7 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
@@ -13,6 +14,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.walk.RecordWalk;
@@ -68,18 +70,22 @@ class CleanupTest {
     private boolean isConfirmed = true;
     private Predicate<Record> kept = record -> false;
     private final Cleanup cleanup = new Cleanup(
-            new ReplicationSettings(
-                    "node1", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 10, () -> Long.MAX_VALUE, Retention.FOR_EVER),
-            new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+            new BackgroundContext(
+                    new ReplicationSettings(
+                            "node1",
+                            ConflictPolicy.LWW,
+                            RepairMode.ASYNC,
+                            1_000,
+                            10,
+                            () -> Long.MAX_VALUE,
+                            Retention.FOR_EVER),
+                    new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+                    tasks,
+                    new Scope(time.scheduler())),
             new Cleanup.Host(
                     storage,
                     new Differences.Ports(
-                            "node1",
-                            this::digests,
-                            (node, request) -> failure(FailureCode.NO_SUCH_ROUTE),
-                            time.scheduler(),
-                            0),
-                    tasks,
+                            "node1", this::digests, (node, request) -> failure(FailureCode.NO_SUCH_ROUTE), 0),
                     () -> layout,
                     () -> isConfirmed,
                     () -> kept,
@@ -100,6 +106,11 @@ class CleanupTest {
         @Override
         public Future<RecordWalk.Page> walk(Predicate<String> wanted, String cursor) {
             return nodes.walk(wanted, cursor);
+        }
+
+        @Override
+        public Future<Void> persistRemovals() {
+            throw new AssertionError("A cleanup does not wait for a snapshot");
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.kvorum.replication.purge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
@@ -10,9 +11,11 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -36,15 +39,18 @@ class ExpiredRecordPurgeTest {
     private final Map<String, Record> own = nodes.held.get("node1");
     private Ring ring = Rings.of(1, MEMBERS, 8);
     private final ExpiredRecordPurge expiredRecordPurge = new ExpiredRecordPurge(
-            new ReplicationSettings(
-                    "node1",
-                    ConflictPolicy.LWW,
-                    RepairMode.ASYNC,
-                    1_000,
-                    10,
-                    () -> Long.MAX_VALUE,
-                    new Retention(0, 0, SKEW, 0)),
-            new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+            new BackgroundContext(
+                    new ReplicationSettings(
+                            "node1",
+                            ConflictPolicy.LWW,
+                            RepairMode.ASYNC,
+                            1_000,
+                            10,
+                            () -> Long.MAX_VALUE,
+                            new Retention(0, 0, SKEW, 0)),
+                    new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+                    new RecordedTasks(),
+                    new Scope(time.scheduler())),
             this::expired,
             this::purge,
             () -> new Layout(ring, Rings.USUAL));

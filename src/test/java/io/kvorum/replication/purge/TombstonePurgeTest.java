@@ -6,16 +6,19 @@ import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.members.KeyHolders;
 import io.kvorum.replication.purge.PurgeRequest.Tombstone;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.RecordedEvents;
+import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -41,13 +44,23 @@ class TombstonePurgeTest {
     private final List<String> removals = new ArrayList<>();
     private final List<String> unverified = new ArrayList<>();
     private Ring ring = Rings.of(1, MEMBERS, 8);
+    private final Scope scope = new Scope(time.scheduler());
     private final long deletedMillis = time.clock().wallMillis();
 
     private TombstonePurge purge(Retention retention) {
         return new TombstonePurge(
-                new ReplicationSettings(
-                        "node1", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 10, () -> Long.MAX_VALUE, retention),
-                new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+                new BackgroundContext(
+                        new ReplicationSettings(
+                                "node1",
+                                ConflictPolicy.LWW,
+                                RepairMode.ASYNC,
+                                1_000,
+                                10,
+                                () -> Long.MAX_VALUE,
+                                retention),
+                        new ReplicationPorts(nodes, time.clock(), time.scheduler(), events),
+                        new RecordedTasks(),
+                        scope),
                 deletedBefore -> nodes::walk,
                 this::answer,
                 () -> Future.succeededFuture(unverified),
@@ -223,7 +236,7 @@ class TombstonePurgeTest {
         purge.start();
         time.advance(KEEP_MILLIS / 2);
 
-        purge.stop();
+        scope.close();
 
         assertThat(time.timers()).isZero();
     }

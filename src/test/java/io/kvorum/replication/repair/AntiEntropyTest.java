@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.InstantReplicas;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
@@ -40,6 +42,7 @@ class AntiEntropyTest {
     private static final long A_MINUTE = 60_000;
 
     private final VirtualTime time = new VirtualTime();
+    private final Scope scope = new Scope(time.scheduler());
     private final RecordedEvents events = new RecordedEvents();
     private final InstantReplicas nodes = new InstantReplicas("node1", "node2", "node3");
     private Ring ring = Rings.of(1, List.of("node1", "node2", "node3"), 8);
@@ -54,16 +57,13 @@ class AntiEntropyTest {
                 "node1", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 10, () -> Long.MAX_VALUE, retention);
         ReplicationPorts ports = new ReplicationPorts(nodes, time.clock(), time.scheduler(), events);
         return new AntiEntropy(
-                settings,
-                ports,
+                new BackgroundContext(settings, ports, tasks, scope),
                 nodes::walk,
                 new Differences.Ports(
                         settings.self(),
                         nodes::digests,
                         (node, request) -> Future.failedFuture("so few keys need no buckets"),
-                        ports.scheduler(),
                         settings.busy().sections()),
-                tasks,
                 () -> n == 3 ? ring : new Placement(n, 8).ring(ring.epoch(), ring.members()));
     }
 
@@ -492,7 +492,7 @@ class AntiEntropyTest {
         antiEntropy.start();
         time.runUntil(() -> !events.all().isEmpty(), A_MINUTE);
 
-        antiEntropy.stop();
+        scope.close();
 
         assertThat(time.timers()).isZero();
     }

@@ -2,6 +2,7 @@ package io.kvorum.replication.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.replication.Scope;
 import io.kvorum.testing.VirtualTime;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ class OpenPromisesTest {
     void a_key_whose_round_failed_has_its_turn_again_behind_the_others() {
         VirtualTime time = new VirtualTime();
         List<String> rounds = new ArrayList<>();
-        OpenPromises open = new OpenPromises(time.scheduler(), key -> {
+        OpenPromises open = new OpenPromises(new Scope(time.scheduler()), key -> {
             rounds.add(key);
             return rounds.size() == 1 ? Future.failedFuture("no voters") : Future.succeededFuture();
         });

@@ -6,6 +6,7 @@ import io.kvorum.cluster.Backoff;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.Scope;
 import io.kvorum.ring.RingMembers;
 import io.kvorum.testing.Versions;
 import io.kvorum.testing.VirtualTime;
@@ -43,8 +44,13 @@ class PagedPullTest {
                 null,
                 null);
         TransferRequest request = new TransferRequest("node2", RingMembers.NONE, RingMembers.NONE, 0);
-        return new PagedPull(new Member("node1", "localhost:1"), request, ports, page -> Future.succeededFuture())
-                .start();
+        return new PagedPull(
+                        new Scope(time.scheduler()),
+                        new Member("node1", "localhost:1"),
+                        request,
+                        ports,
+                        page -> Future.succeededFuture())
+                .run();
     }
 
     @Test

@@ -51,7 +51,7 @@ class RangeTransferTest {
     private Future<Void> saving = Future.succeededFuture();
     private Future<Void> inheriting = Future.succeededFuture();
     private final Differences.Ports stillComputing =
-            new Differences.Ports("node4", (node, buckets) -> Future.succeededFuture(), null, time.scheduler(), 0);
+            new Differences.Ports("node4", (node, buckets) -> Future.succeededFuture(), null, 0);
     private Retention retention = Retention.FOR_EVER;
     private int renewals;
 

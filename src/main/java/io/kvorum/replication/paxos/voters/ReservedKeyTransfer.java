@@ -4,6 +4,7 @@ import io.kvorum.cluster.Voter;
 import io.kvorum.cluster.VoterState;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
 import io.kvorum.replication.transfer.TransferPage;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * come by the range transfer, for which the read gate waits.
  */
 final class ReservedKeyTransfer {
+    private final Scope scope;
     private final Voter voter;
     private final long number;
     private final String list;
@@ -31,8 +33,6 @@ final class ReservedKeyTransfer {
     private boolean counted;
     /** Whether enough sources have delivered everything, so that only the range transfer remains. */
     private boolean awaitsRanges;
-
-    private boolean stopped;
 
     /** The progress of the pull from one source. */
     private static final class Source {
@@ -58,7 +58,8 @@ final class ReservedKeyTransfer {
     }
 
     /** Creates the transfer for the voter list with the given number. */
-    ReservedKeyTransfer(long number, VoterFile file, VoterPorts ports, Runnable whenGiven) {
+    ReservedKeyTransfer(Scope parent, long number, VoterFile file, VoterPorts ports, Runnable whenGiven) {
+        this.scope = parent.child();
         this.voter = file.state().voter();
         this.number = number;
         this.list = file.state().lists().id(number);
@@ -68,7 +69,7 @@ final class ReservedKeyTransfer {
     }
 
     /** Whether the given state still has the same voter and list, and still lacks keys under that list. */
-    boolean isNeededBy(VoterState state) {
+    private boolean isNeededBy(VoterState state) {
         return state != null
                 && state.voter().equals(voter)
                 && list.equals(state.lists().id(number))
@@ -97,8 +98,12 @@ final class ReservedKeyTransfer {
                 .forEach(source -> source.askedBy = null);
     }
 
-    void stop() {
-        stopped = true;
+    /** Ends the transfer if the given state no longer needs it, and returns whether it has ended. */
+    boolean endUnlessNeededBy(VoterState state) {
+        if (!isNeededBy(state)) {
+            scope.close();
+        }
+        return !scope.isOpen();
     }
 
     /**
@@ -141,8 +146,8 @@ final class ReservedKeyTransfer {
     private void pull(Source source, Pull pull) {
         source.pulling = true;
         source.interrupted = null;
-        Future<TransferPage> asked = ports.pull(pull);
-        asked.compose(page -> page == null || stopped
+        Future<TransferPage> asked = scope.guard(ports.pull(pull));
+        asked.compose(page -> page == null
                         ? Future.<TransferPage>failedFuture(pull.from().id() + " is not ready to send keys")
                         : ports.receive(page.records()).map(page))
                 .onComplete(page -> merged(source, pull, page), failure -> {

@@ -11,8 +11,9 @@ import io.kvorum.cluster.status.VotingStatus;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Entropy;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
@@ -58,6 +59,8 @@ public final class VoterMonitor {
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 2_000;
 
+    private final ReplicationSettings settings;
+    private final Scope scope;
     private final Host host;
     private final VoterPorts ports;
     private final VoterFile file;
@@ -74,7 +77,6 @@ public final class VoterMonitor {
     private int failedElections;
     private boolean electing;
     private boolean stepDue;
-    private boolean stopped;
 
     /** This field and the next two are read by metrics scrapes. */
     private volatile VotingStatus status;
@@ -87,16 +89,7 @@ public final class VoterMonitor {
      *
      * @param placement the configured placement. An elected layout may have a different N
      */
-    public record Host(
-            ReplicationSettings settings,
-            Placement placement,
-            Members members,
-            LayoutProposer moves,
-            Scheduler scheduler,
-            Entropy entropy) {
-        String id() {
-            return settings.self();
-        }
+    public record Host(Placement placement, Members members, LayoutProposer moves, Entropy entropy) {
 
         Topology topology() {
             return members.membership().topology();
@@ -122,10 +115,12 @@ public final class VoterMonitor {
      *
      * @param stored the voter state on disk; null if there is none
      */
-    public VoterMonitor(Host host, VoterState stored, VoterPorts ports) {
+    public VoterMonitor(BackgroundContext context, Host host, VoterState stored, VoterPorts ports) {
+        this.settings = context.settings();
+        this.scope = context.scope();
         this.host = host;
         this.ports = ports;
-        this.file = new VoterFile(host.id(), host.placement(), stored, this::save, host.entropy(), this::advance);
+        this.file = new VoterFile(settings.self(), host.placement(), stored, this::save, host.entropy(), this::advance);
         this.exchange = new StatusExchange(this::exchange, this::advance);
         this.election = new Election(file, ports::propose);
         this.backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS, host.entropy());
@@ -140,8 +135,8 @@ public final class VoterMonitor {
     private Future<Void> save(VoterState next) {
         VoterState now = state();
         return now != null
-                        && host.settings().policy() == ConflictPolicy.LWW
-                        && now.lists().releases(host.id(), next.lists())
+                        && settings.policy() == ConflictPolicy.LWW
+                        && now.lists().releases(settings.self(), next.lists())
                 ? ports.discardReservedKeys().compose(discarded -> ports.save(next))
                 : ports.save(next);
     }
@@ -175,7 +170,7 @@ public final class VoterMonitor {
     }
 
     private boolean takesPart() {
-        return !stopped && host.levelReached() && host.trusted() && state() != null;
+        return scope.isOpen() && host.levelReached() && host.trusted() && state() != null;
     }
 
     private Report report() {
@@ -199,12 +194,6 @@ public final class VoterMonitor {
         return file.saveLoss();
     }
 
-    /** Stops the transfers, and starts no new work. */
-    public void stop() {
-        stopped = true;
-        transfers.values().forEach(ReservedKeyTransfer::stop);
-    }
-
     /** Retries what has failed. Call this twice a second. */
     public void beat() {
         long quiet = ++beats - Math.max(newsBeat, refusalBeat);
@@ -212,7 +201,7 @@ public final class VoterMonitor {
             Topology topology = host.topology();
             StatusTally tally = exchange.tally(report());
             // A departed node still accepts client requests, but no other node tells it of later lists.
-            boolean curious = !tally.isAtRest() || !topology.isMember(host.id());
+            boolean curious = !tally.isAtRest() || !topology.isMember(settings.self());
             exchange.askAgain(node -> topology.isNode(node) ? curious || !tally.answers(node) : quiet <= PATIENT_BEATS);
             transfers.values().forEach(ReservedKeyTransfer::tryAgain);
         }
@@ -221,16 +210,16 @@ public final class VoterMonitor {
 
     /** Schedules the next step. Call this when anything that the {@link Host} provides has changed. */
     public void advance() {
-        if (!stepDue && !stopped && host.levelReached()) {
+        if (!stepDue && host.levelReached()) {
             stepDue = true;
-            host.scheduler().after(host.topology().nodeIds().size() / NODES_PER_STEP_MILLI, this::step);
+            scope.after(host.topology().nodeIds().size() / NODES_PER_STEP_MILLI, this::step);
         }
     }
 
     private void step() {
         stepDue = false;
         if (!takesPart()) {
-            if (!stopped && host.trusted() && file.isIdle()) {
+            if (host.trusted() && file.isIdle()) {
                 file.create();
             }
             lostKeys = KeyRanges.NONE;
@@ -271,18 +260,16 @@ public final class VoterMonitor {
     private Set<String> others(Report own) {
         Set<String> nodes = new TreeSet<>(host.topology().nodeIds());
         own.lists().lists().forEach(list -> nodes.addAll(list.ids()));
-        nodes.remove(host.id());
+        nodes.remove(settings.self());
         return nodes;
     }
 
     private void receive(StatusTally tally) {
-        transfers.values().stream()
-                .filter(transfer -> !transfer.isNeededBy(state()))
-                .forEach(ReservedKeyTransfer::stop);
-        transfers.values().removeIf(transfer -> !transfer.isNeededBy(state()));
+        transfers.values().removeIf(transfer -> transfer.endUnlessNeededBy(state()));
         for (long number : tally.own().rights().lacking().keySet()) {
             transfers
-                    .computeIfAbsent(number, first -> new ReservedKeyTransfer(number, file, ports, this::advance))
+                    .computeIfAbsent(
+                            number, first -> new ReservedKeyTransfer(scope, number, file, ports, this::advance))
                     .advance(tally, host.placement(), host.members().readGate().isClosed());
         }
     }
@@ -299,7 +286,7 @@ public final class VoterMonitor {
             boolean leads = failedElections == 0
                     && (host.moves().isAsked()
                             || tally.supporters().get(0).equals(tally.own().voter()));
-            host.scheduler().after(leads ? 0 : backoff.delayMillis(failedElections + 1), this::elect);
+            scope.after(leads ? 0 : backoff.delayMillis(failedElections + 1), this::elect);
         }
     }
 
@@ -361,7 +348,7 @@ public final class VoterMonitor {
         String why = status == null || status.detail() == null
                 ? " while the cluster is updating its list of voting nodes. Try again"
                 : ". " + status.detail();
-        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + host.id() + " " + what + why);
+        return new KvorumException(FailureCode.VOTERS_UNAVAILABLE, "Node " + settings.self() + " " + what + why);
     }
 
     /**
@@ -402,11 +389,11 @@ public final class VoterMonitor {
         String node = theirs.voter().id();
         // No list names a joining node before its move, so the node follows the first member if that member has founded
         // a different list.
-        if (topology.hasApplied(host.id())
-                && !topology.isReplica(host.id())
+        if (topology.hasApplied(settings.self())
+                && !topology.isReplica(settings.self())
                 && topology.memberIds().indexOf(node) == 0
                 && theirs.lists().isRivalOf(state().lists())) {
-            return file.change(now -> now.with(VotingRights.fresh(host.id(), theirs.lists(), host.entropy())));
+            return file.change(now -> now.with(VotingRights.fresh(settings.self(), theirs.lists(), host.entropy())));
         }
         boolean counts = state().lists().isEmpty()
                 ? topology.knows(node)
