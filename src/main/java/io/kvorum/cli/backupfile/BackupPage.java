@@ -24,7 +24,7 @@ public record BackupPage(List<byte[]> lines, String next, boolean incomplete) {
     /** The length from the start of the version field to the end of its line. */
     private static final int VERSION_SUFFIX = VERSION.length + BackupPageJson.VERSION_DIGITS + 2;
 
-    /** @param known the lines whose versions were sent in the request */
+    /** Converts a response. {@code known} are the lines whose versions were sent in the request. */
     public static BackupPage read(byte[] response, List<byte[]> known) throws IOException {
         List<byte[]> lines = new ArrayList<>();
         int at = 0;

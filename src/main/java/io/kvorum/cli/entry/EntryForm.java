@@ -64,7 +64,7 @@ public final class EntryForm {
         return json.replace('\n', ' ').replace('\r', ' ');
     }
 
-    /** @param json valid UTF-8 */
+    /** Reads one entry. {@code json} must be valid UTF-8. */
     public static Item read(long line, byte[] json) {
         Item usual = FastEntry.readOrNull(line, json);
         return usual != null ? usual : read(line, new String(json, StandardCharsets.UTF_8));
@@ -156,7 +156,7 @@ public final class EntryForm {
         return puts;
     }
 
-    /** @param members the fields other than the key, each as JSON */
+    /** Returns the put for a key. {@code members} are its other fields, each as JSON. */
     public static String put(String key, Map<String, String> members) throws NotReadable {
         if (!members.containsKey("value") && !members.containsKey("valueBase64")) {
             String hint = members.containsKey("bytes")

@@ -28,7 +28,7 @@ public final class TextSource {
 
     private TextSource() {}
 
-    /** @param encoding null to detect it */
+    /** Returns the text as UTF-8. If {@code encoding} is null, it is detected. */
     public static BufferedInputStream utf8(InputStream in, Charset encoding) throws IOException {
         BufferedInputStream source = new BufferedInputStream(in, 1 << 16);
         int[] first = first(source);
