@@ -2,6 +2,7 @@ package io.kvorum.cluster;
 
 import io.kvorum.port.Entropy;
 import io.kvorum.version.WholeNumber;
+import java.util.Optional;
 
 /**
  * One start of a node with its data directory, written as {@code 2-17-5f0c2a9be1d34c77}. Nodes state their incarnation
@@ -83,6 +84,15 @@ public record Incarnation(long generation, long starts, String mark) {
             throw malformed(text);
         }
         return new Incarnation(generation, starts, parts[2]);
+    }
+
+    /** Like {@link #parse}, but empty if the text is null or malformed. */
+    public static Optional<Incarnation> tryParse(String textOrNull) {
+        try {
+            return Optional.ofNullable(textOrNull).map(Incarnation::parse);
+        } catch (IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static IllegalArgumentException malformed(String text) {

@@ -5,7 +5,7 @@
  *
  * <p>Each of these subpackages has a {@link io.kvorum.replication.Subsystem}, and may use the subpackages listed before
  * it: {@code transfer}, {@code members}, {@code paxos}, {@code moves}, {@code repair}, {@code quarantine}, {@code purge}.
- * The types that they share are in this package, {@code walk} and {@code digest}, and depend on none of them. Among those,
+ * The types that they share are in this package, {@code walk}, {@code digest} and {@code trust}, and depend on none of them. Among those,
  * {@link io.kvorum.replication.Layout} gives a request its preference list and quorum. The subpackages {@code status} and
  * {@code explain} only describe the cluster, and are not subsystems.
  *

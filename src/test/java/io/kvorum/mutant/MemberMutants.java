@@ -57,7 +57,10 @@ final class MemberMutants {
                     .caughtByTest(
                             "replication.transfer.RangeTransferTest", "one simulated cluster in some hundred shows it"),
             Mutant.of("empty-disk-answers-at-once", "A node answers reads before it knows that it lost nothing.")
-                    .in("replication/members/IncarnationMonitor.java", "        readGate.unconfirmed();\n", "")
+                    .in(
+                            "replication/members/IncarnationMonitor.java",
+                            "readGate.trust(trust, evidence.vouchedRanges());",
+                            "")
                     .caughtByTest(
                             "replication.members.IncarnationMonitorTest",
                             "a member's first call tells the node; no simulated read was sooner before seed 616"),
@@ -79,9 +82,9 @@ final class MemberMutants {
                             "a write must come between the loss of a replica and its keys, without a context"),
             Mutant.of("actor-kept-on-one-witness", "A node keeps its actor once one member finds nothing wrong.")
                     .in(
-                            "replication/members/IncarnationMonitor.java",
-                            ".allMatch(id -> id.equals(self) || (witnesses.contains(id) && informed.contains(id)))",
-                            ".anyMatch(id -> id.equals(self) ? topology.members().size() == 1 : witnesses.contains(id))")
+                            "replication/trust/ActorCheck.java",
+                            ".allMatch(id -> id.equals(self) || (reported.contains(id) && informed.contains(id)))",
+                            ".anyMatch(id -> id.equals(self) ? topology.members().size() == 1 : reported.contains(id))")
                     .caughtByTest(
                             "replication.members.IncarnationMonitorTest",
                             "no simulated node on old files met only one that was away before seed 400"),

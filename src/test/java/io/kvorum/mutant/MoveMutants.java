@@ -448,7 +448,7 @@ final class MoveMutants {
             Mutant.of(
                             "joining-node-waits-for-dead-zone",
                             "A joining node starts only once all members but W - 1 have answered.")
-                    .in("replication/members/IncarnationMonitor.java", " || topology.hasApplied(self)", "")
+                    .in("replication/trust/MemberEvidence.java", " || topology.hasApplied(self)", "")
                     .caughtByTest(DEAD_ZONE, "two members must be dead"),
             Mutant.of("leave-is-always-immediate", "A member leaves without a move although another one is dead.")
                     .in("replication/moves/OperatorRequests.java", "Departure.needsMove(id, topology, alone)", "false")

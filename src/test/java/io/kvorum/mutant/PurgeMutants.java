@@ -12,7 +12,7 @@ final class PurgeMutants {
     private static final String CHECK = "replication/purge/CleanupCheck.java";
     private static final String VOUCHING = "sim.expiry.VouchingSchedulesTest#";
     private static final String MONITOR_TEST = "replication.members.IncarnationMonitorTest#";
-    private static final String VOUCHERS = "replication/members/Vouchers.java";
+    private static final String VOUCHERS = "replication/trust/Vouchers.java";
     private static final String ROLLBACK = "sim.expiry.RollbackSchedulesTest#";
     private static final String BULK = "replication/purge/BulkRemoval.java";
     private static final String BULK_TEST = "replication.purge.BulkRemovalTest";
@@ -104,12 +104,15 @@ final class PurgeMutants {
             Mutant.of(
                             "newcomer-vouches-for-old-files",
                             "A member that never knew a node lets it serve unchecked files.")
-                    .in("replication/members/IncarnationMonitor.java", "!atStart.isNode(node)", "false")
+                    .in("replication/trust/MemberEvidence.java", "!atStart.isNode(node)", "false")
                     .caughtByTest(
                             ROLLBACK + "member_that_joined_while_the_node_was_down_cannot_vouch_for_its_files",
                             "the members must change while the node is down"),
             Mutant.of("unchecked-siblings-spread", "A write carries the siblings of old files to other nodes.")
-                    .in("replication/transfer/ReadGate.java", "guardsSiblings && !state.confirmed", "false")
+                    .in(
+                            "replication/transfer/ReadGate.java",
+                            "guardsSiblings && !state.allows(Duty.WRITE_SIBLINGS, key)",
+                            "false")
                     .caughtByTest(
                             ROLLBACK + "write_before_the_first_contact_spreads_no_purged_sibling",
                             "the node must be cut off when it starts"),
@@ -216,8 +219,8 @@ final class PurgeMutants {
             Mutant.of("one-member-vouches", "A member that missed a purge lets a node serve its old files.")
                     .in(
                             "replication/quarantine/Quarantine.java",
-                            "members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);",
-                            "")
+                            "new CheckPolicy.EnoughVouchers(members.membership()::ring)",
+                            "new CheckPolicy.AnyVoucher()")
                     .caughtByTest(
                             DEAD + "member_that_missed_the_purge_cannot_vouch_for_old_files",
                             "only that member must respond"),
@@ -234,7 +237,7 @@ final class PurgeMutants {
                             REPORTS + "silent_members_must_be_too_few_to_vouch_under_the_list_that_they_last_had",
                             "half of the members must be silent"),
             Mutant.of("restart-needs-majority", "After a power cut, a key waits for members that do not replicate it.")
-                    .in("replication/members/IncarnationMonitor.java", "vouchers.sharedRanges()", "KeyRanges.NONE")
+                    .in("replication/trust/MemberEvidence.java", "vouchers.sharedRanges()", "KeyRanges.NONE")
                     .caughtByTest(
                             VOUCHING + "key_is_served_after_a_power_cut_as_soon_as_a_quorum_of_its_replicas_is_back",
                             "most members must stay down"),
@@ -261,7 +264,7 @@ final class PurgeMutants {
                             "no-check-after-departure",
                             "A node that missed a departure waits for a majority instead of checking its files.")
                     .in(
-                            "replication/members/IncarnationMonitor.java",
+                            "replication/trust/MemberEvidence.java",
                             "(hasMajority || !vouchers.hasOnlyGrown(topology))",
                             "hasMajority")
                     .caughtByTest(
@@ -278,13 +281,13 @@ final class PurgeMutants {
             Mutant.of(
                             "check-waits-for-unrelated-member",
                             "Replicas that restarted beside a dead member are no witnesses.")
-                    .in("replication/quarantine/Quarantine.java", "statuses.canDoWithoutSilent(others)", "false")
+                    .in("replication/quarantine/Quarantine.java", "conditions.canDoWithoutSilent(others)", "false")
                     .caughtByTest(
                             VOUCHING
                                     + "check_of_old_files_needs_no_unrelated_member_although_the_replicas_have_restarted",
                             "a member must stay dead during a rollback"),
             Mutant.of("list-saved-before-doubt", "A node saves a later member list before its doubt about old files.")
-                    .in("replication/members/IncarnationMonitor.java", "listIsLater = true;", "")
+                    .in("replication/members/IncarnationMonitor.java", "enter(trust.withLaterList());", "")
                     .caughtByTest(
                             VOUCHING + "node_that_stops_right_after_saving_a_later_member_list_still_doubts_its_files",
                             "the node must stop before any member vouches"),
@@ -306,7 +309,7 @@ final class PurgeMutants {
             Mutant.of(
                             "forever-holds-for-own-keys",
                             "A member that keeps tombstones forever stops only the purges of its own keys.")
-                    .in("replication/quarantine/PurgeStatuses.java", "!statusOrNull.keepsForever()", "true")
+                    .in("replication/quarantine/PurgeConditions.java", "!statusOrNull.keepsForever()", "true")
                     .caughtByTest(
                             DEAD + "member_that_keeps_tombstones_forever_stops_the_purge_of_other_keys_too",
                             "the settings of the members must differ"),

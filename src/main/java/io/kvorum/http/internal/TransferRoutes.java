@@ -21,6 +21,7 @@ import io.kvorum.replication.transfer.TransferOffer;
 import io.kvorum.replication.transfer.TransferPage;
 import io.kvorum.replication.transfer.TransferRequest;
 import io.kvorum.replication.transfer.TransferScan;
+import io.kvorum.replication.trust.Duty;
 import io.kvorum.request.RequestRules;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.KeysAfter;
@@ -71,7 +72,7 @@ final class TransferRoutes {
     }
 
     private Future<Answer> next(Exchange exchange, TransferCodec.Asked asked, long deadline) {
-        if (!readGate.isConfirmed()) {
+        if (!readGate.allows(Duty.HAND_OVER)) {
             throw new KvorumException(
                     FailureCode.NOT_READY,
                     "The source node has just started and has not yet confirmed that its data is complete");

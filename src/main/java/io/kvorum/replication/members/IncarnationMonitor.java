@@ -2,7 +2,6 @@ package io.kvorum.replication.members;
 
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
-import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Rejoin;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
@@ -10,92 +9,43 @@ import io.kvorum.port.Entropy;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.transfer.ReadGate;
-import io.kvorum.ring.KeyRanges;
+import io.kvorum.replication.trust.ActorCheck;
+import io.kvorum.replication.trust.CheckPolicy;
+import io.kvorum.replication.trust.FileTrust;
+import io.kvorum.replication.trust.MemberEvidence;
+import io.kvorum.replication.trust.Remembered;
 import io.kvorum.ring.Ring;
 import io.kvorum.version.Level;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Detects whether this node's disk was replaced or rolled back, by comparing its incarnation with the incarnation that
  * other nodes remember. In turn, it remembers the other nodes' incarnations. Used on the coordinator's event loop.
+ *
+ * <p>{@link MemberEvidence} and {@link ActorCheck} decide. This class moves {@link FileTrust} from state to state, and
+ * keeps the read gate, the disk and the check of old files in step with it.
  */
 public final class IncarnationMonitor implements TopologyListener {
     private final String self;
     private final QuorumSpec configured;
-    private final Store store;
     private final Entropy entropy;
     private final Consumer<Incarnation> whenBehind;
     private final ReadGate readGate;
-    private final Set<String> strangers = new TreeSet<>();
-    /**
-     * Members that have reported what they knew of this node before this start, and knew nothing that this node has
-     * lost.
-     */
-    private final Set<String> witnesses = new TreeSet<>();
-    /** Members that know of this start. */
-    private final Set<String> informed = new TreeSet<>();
+    private final IncarnationFile file;
+    private final MemberEvidence evidence;
+    private final ActorCheck actor;
 
-    private final Vouchers vouchers;
+    private FileTrust trust;
+    private Topology topology;
+    private CheckPolicy policy = new CheckPolicy.NoPurges();
+    private Runnable beginCheck = () -> {};
 
-    /** The current ring; null unless purges may have done without members, so that one voucher may not suffice. */
-    private Supplier<Ring> ring;
-
-    /** Whether a member that remembers this node may yet respond to the first calls after the start. */
-    private boolean awaitsFirstResponses;
-
-    /** The member list on disk when this node started. */
-    private final Topology atStart;
-
-    /** Nodes that have reported what they know of this node. Cleared once all members have done so. */
-    private final Set<String> heard = new TreeSet<>();
-
-    private boolean heardAll;
-
-    /**
-     * Whether the files are being checked only because the nodes that have responded cannot vouch for them: they have
-     * joined later or lost their data, or the replicas have changed.
-     */
-    private boolean quarantineIsPrecaution;
-
-    /**
-     * Whether the member list on disk may be later than the files, which nobody has vouched for yet. The next start could
-     * not tell which members may vouch, so the disk says that the files need a check.
-     */
-    private boolean listIsLater;
-
-    /** Called when a check of old files begins; null if this node's files cannot hold purged values. */
-    private Runnable whenQuarantined;
-
-    /** Called when this node rejoins with its files; null if no value is ever purged. */
-    private Runnable whenRejoined;
+    /** Completes when the members have had time to respond to the first calls after the start. */
+    private Future<?> firstResponses = Future.succeededFuture();
 
     /** The change that is about to take this node back, while its member list is being saved; otherwise null. */
     private Rejoin rejoin;
-
-    private boolean advanceDue;
-
-    /** Whether {@link #incarnations} has changes that are not on disk. */
-    private boolean unsaved;
-
-    private Topology topology;
-    private Incarnations incarnations;
-    private boolean confirmed;
-    /** Whether this node has been without any key range since it started. */
-    private boolean hasHeldNothing;
-
-    private boolean actorSettled;
-    private boolean lossUnsaved;
-    private boolean saving;
-    /** Why the last save failed; null if it succeeded. */
-    private Throwable saveFailure;
-
-    private Promise<Void> nextSave;
-    private Future<Void> saved = Future.succeededFuture();
 
     /** Persists the incarnations, and publishes them to the code that responds to calls. */
     public interface Store {
@@ -132,14 +82,14 @@ public final class IncarnationMonitor implements TopologyListener {
             Consumer<Incarnation> whenBehind) {
         this.self = self;
         this.topology = topology;
-        this.atStart = topology;
-        this.vouchers = new Vouchers(self, topology);
-        this.incarnations = incarnations;
         this.configured = configured;
-        this.store = store;
         this.entropy = entropy;
         this.whenBehind = whenBehind;
         this.readGate = readGate;
+        file = new IncarnationFile(incarnations, store, this::isConfirmed, this::markForNextStart);
+        evidence = new MemberEvidence(self, topology);
+        actor = new ActorCheck(self);
+        trust = FileTrust.atStart(incarnations.isQuarantined());
         updateGate();
     }
 
@@ -149,16 +99,20 @@ public final class IncarnationMonitor implements TopologyListener {
      * @param lostRecords whether recovery had to leave records out
      */
     public Future<Void> start(boolean lostRecords) {
-        store.publish(incarnations);
+        file.publish();
         if (lostRecords) {
-            return behind(incarnations.own());
+            return behind(incarnations().own());
         }
         decide();
         return Future.succeededFuture();
     }
 
     public Incarnations incarnations() {
-        return incarnations;
+        return file.incarnations();
+    }
+
+    public FileTrust trust() {
+        return trust;
     }
 
     /**
@@ -166,7 +120,7 @@ public final class IncarnationMonitor implements TopologyListener {
      * it knows that it does not.
      */
     public boolean isConfirmed() {
-        return confirmed && !incarnations.isQuarantined();
+        return trust.isConfirmed();
     }
 
     /**
@@ -174,29 +128,17 @@ public final class IncarnationMonitor implements TopologyListener {
      * node's files are old.
      */
     public boolean hasHeardAll() {
-        return heardAll;
+        return evidence.hasHeardAll();
     }
 
     /**
-     * Enables the check of old files. Files that turn out to be old then keep this node unconfirmed until the listener
-     * calls {@link #endQuarantine}.
-     */
-    public void onQuarantine(Runnable listener) {
-        whenQuarantined = listener;
-    }
-
-    /** Enables the check for a node that rejoins. Even files that were new at this start can be old by then. */
-    public void onRejoin(Runnable listener) {
-        whenRejoined = listener;
-    }
-
-    /**
-     * Makes this node allow for members that have missed purges; see {@link Vouchers}. Requires {@link #onQuarantine}.
+     * Sets when the files are checked for purged values. Call this before any other node is heard.
      *
-     * @param currentRing supplies the ring of the current member list
+     * @param begin begins a check, or starts the running one over. The check ends by calling {@link #endQuarantine}
      */
-    public void expectSkippedMembers(Supplier<Ring> currentRing) {
-        ring = currentRing;
+    public void checkFiles(CheckPolicy when, Runnable begin) {
+        policy = when;
+        beginCheck = begin;
     }
 
     /**
@@ -204,11 +146,8 @@ public final class IncarnationMonitor implements TopologyListener {
      * an empty disk would otherwise take records from old files just before they are recognized.
      */
     public void awaitFirstResponses(Future<?> timeIsUp) {
-        awaitsFirstResponses = true;
-        timeIsUp.onComplete(ended -> {
-            awaitsFirstResponses = false;
-            decide();
-        });
+        firstResponses = timeIsUp;
+        timeIsUp.onComplete(ended -> decide());
     }
 
     /**
@@ -216,34 +155,27 @@ public final class IncarnationMonitor implements TopologyListener {
      * it runs for every response.
      */
     public void hearList(String node, String digest, String levels) {
-        if (ring != null && awaitsVouchers()) {
-            vouchers.hear(node, digest, SpokenLevels.parse(levels).requires() >= Level.INDEPENDENT_RANGES.number());
+        if (policy instanceof CheckPolicy.EnoughVouchers && trust.awaitsVouchers()) {
+            evidence.hearList(node, digest, SpokenLevels.parse(levels));
             decide();
         }
-    }
-
-    private boolean awaitsVouchers() {
-        return !confirmed || quarantineIsPrecaution;
     }
 
     /** Completes when this member list may replace the one on disk. Fails if a doubt about the files cannot be saved. */
     Future<Void> beforeSaving(Topology next) {
         rejoin = rejoinBy(next);
         if (rejoin != null) {
-            unsaved = true;
-            return requireSaved();
+            file.markUnsaved();
+            return file.requireSaved();
         }
-        if (ring == null || isConfirmed() || vouchers.hasSameReplicas(next)) {
+        if (!evidence.needsMarkBefore(next, policy, trust)) {
             return Future.succeededFuture();
         }
-        if (!incarnations.isQuarantined() && !listIsLater) {
-            if (vouchers.formMajority(next)) {
-                return Future.succeededFuture();
-            }
-            listIsLater = true;
-            unsaved = true;
+        if (!trust.needsCheckAfterRestart()) {
+            enter(trust.withLaterList());
+            file.markUnsaved();
         }
-        return requireSaved();
+        return file.requireSaved();
     }
 
     /**
@@ -255,40 +187,29 @@ public final class IncarnationMonitor implements TopologyListener {
         if (isConfirmed() || next < Level.INDEPENDENT_RANGES.number()) {
             return Future.succeededFuture();
         }
-        if (incarnations.uncheckedLevel() == 0) {
-            incarnations = incarnations.withUncheckedLevel(present);
-            unsaved = true;
+        if (incarnations().uncheckedLevel() == 0) {
+            file.set(incarnations().withUncheckedLevel(present));
+            file.markUnsaved();
         }
-        return requireSaved();
+        return file.requireSaved();
     }
 
     /** Returns null unless the list takes this node back with files that may hold purged values. */
     private Rejoin rejoinBy(Topology next) {
         Rejoin change = new Rejoin(self, topology, next);
-        boolean mayHoldOldValues = whenQuarantined != null || topology.knows(self);
-        return whenRejoined != null && mayHoldOldValues && change.bringsOldFiles() ? change : null;
+        boolean mayHoldOldValues = policy.checksAfterStart() || topology.knows(self);
+        return policy.checksAfterRejoin() && mayHoldOldValues && change.bringsOldFiles() ? change : null;
     }
 
-    private Future<Void> requireSaved() {
-        return flush().compose(
-                        done -> saveFailure == null ? Future.succeededFuture() : Future.failedFuture(saveFailure));
+    /** The disk learns of a doubt or a rejoin before the member list that causes it takes effect. */
+    private Incarnations markForNextStart(Incarnations due) {
+        return rejoin == null ? due.withQuarantine(trust.needsCheckAfterRestart()) : rejoin.mark(due, configured.n());
     }
 
+    /** Ends the running check of the files. */
     public void endQuarantine() {
-        listIsLater = false;
-        quarantineIsPrecaution = false;
-        keep(incarnations.withQuarantine(false));
-        updateGate();
-    }
-
-    private void updateGate() {
-        if (isConfirmed()) {
-            readGate.confirmed();
-        } else {
-            readGate.unconfirmed();
-            readGate.vouchedFor(
-                    incarnations.isQuarantined() && !quarantineIsPrecaution ? KeyRanges.NONE : vouchers.sharedRanges());
-        }
+        enter(trust.checked());
+        file.save();
     }
 
     /**
@@ -296,29 +217,21 @@ public final class IncarnationMonitor implements TopologyListener {
      * it is on disk, so a crash does not look like a loss of data.
      */
     public Future<Boolean> advance() {
-        Incarnation before = incarnations.own();
-        advanceDue = true;
-        return keep(incarnations)
-                .map(saved ->
-                        incarnations.own().follows(before) && incarnations.own().isSameStart(before));
+        return file.advance();
     }
 
     /** Completes when the other nodes' advances are on disk, or saving them has failed. */
     public Future<Void> flush() {
-        return unsaved ? keep(incarnations) : saved;
+        return file.flush();
     }
 
-    /**
-     * Whether this node may keep using its storage's actor, because the actor has lost no dot or is new since this
-     * start. Until then, a write must renew the actor.
-     */
-    public boolean isActorSettled() {
-        return actorSettled;
+    /** Retries saving a loss that could not be written to disk. Call this periodically. */
+    public void saveLossAgain() {
+        file.saveLossAgain();
     }
 
-    /** Notes that storage will take a new actor before it mints again. */
-    public void actorRenewed() {
-        actorSettled = true;
+    ActorCheck actor() {
+        return actor;
     }
 
     /**
@@ -327,18 +240,18 @@ public final class IncarnationMonitor implements TopologyListener {
      * this node considers its own.
      */
     public boolean isAcquainted() {
-        return confirmed || incarnations.knowAnybody();
+        return !trust.awaitsMembers() || incarnations().knowAnybody();
     }
 
     @Override
     public void changed(Topology after, Ring before, Ring now) {
         topology = after;
         if (rejoin != null) {
-            quarantineIsPrecaution = false;
-            keep(rejoin.mark(incarnations, configured.n()));
+            enter(trust.foundOld());
+            file.set(rejoin.mark(incarnations(), configured.n()));
+            file.save();
             rejoin = null;
-            updateGate();
-            whenRejoined.run();
+            beginCheck.run();
         }
         decide();
     }
@@ -348,7 +261,10 @@ public final class IncarnationMonitor implements TopologyListener {
      * state nothing new can be skipped. This method must be cheap, because it runs for every call.
      */
     public boolean isNews(String node, String incarnation, String knows) {
-        return !confirmed || !actorSettled || !heardAll || !incarnations.agree(node, incarnation, knows);
+        return trust.awaitsMembers()
+                || !actor.isSettled()
+                || !hasHeardAll()
+                || !incarnations().agree(node, incarnation, knows);
     }
 
     /**
@@ -359,235 +275,112 @@ public final class IncarnationMonitor implements TopologyListener {
      * @return completes when everything new is on disk, or saving it has failed. Never fails
      */
     public Future<Void> hear(String node, String incarnation, String knows) {
-        Future<Void> remembered = saved;
-        Incarnation theirs = parsed(incarnation);
-        if (theirs != null) {
-            Incarnations more = incarnations.heard(node, theirs);
-            Incarnation before = parsed(incarnations.knownText(node));
-            if (before != null && theirs.isSameStart(before)) {
-                // Busy members advance every few seconds, and no request should wait for the disk because of that.
-                unsaved |= theirs.follows(before);
-                incarnations = more;
-                store.publish(more);
-            } else if (!more.equals(incarnations)) {
-                remembered = keep(more);
-                store.heardOfStart(node);
-            }
+        Future<Void> saved = Incarnation.tryParse(incarnation)
+                .map(theirs -> file.remember(node, theirs))
+                .orElseGet(file::latestSave);
+        Remembered remembered = Remembered.of(knows, incarnations());
+        evidence.hear(node, remembered);
+        actor.hear(node, remembered);
+        if (remembered == Remembered.MORE_THAN_THE_FILES) {
+            return rolledBack(Incarnation.parse(knows));
         }
-        if (!heardAll) {
-            heard.add(node);
-        }
-        Incarnation ours = parsed(knows);
-        if (ours != null && incarnations.isBehind(ours)) {
-            return rolledBack(ours);
-        }
-        boolean knewEarlier = ours != null
-                && incarnations.own().follows(ours)
-                && !incarnations.own().isSameStart(ours);
-        if (!actorSettled) {
-            if (knewEarlier || knows == null) {
-                witnesses.add(node);
-            } else if (incarnations.own().equals(ours)) {
-                informed.add(node);
-            }
-        }
-        if (knewEarlier) {
-            vouchers.add(node);
-        } else if (!confirmed && !vouchers.contains(node)) {
-            strangers.add(node);
-            if (!atStart.isNode(node) && beginQuarantine()) {
-                quarantineIsPrecaution = true;
-                remembered = keep(incarnations);
-                whenQuarantined.run();
-            }
+        if (canDoubt() && evidence.isNewcomer(node)) {
+            saved = checkAsPrecaution();
         }
         decide();
-        return remembered;
-    }
-
-    /**
-     * Confirms the node if enough members have vouched for it, and otherwise serves the ranges that they cover. The files
-     * are checked as a precaution in two cases. If a majority has responded but cannot vouch, the remaining members may be
-     * down for long. If replicas have changed, a fellow replica's word covers no range.
-     */
-    private void countVouchers() {
-        if (ring == null) {
-            vouchedFor();
-            return;
-        }
-        long vouched = vouchers.count(topology, ring.get());
-        if (vouchers.coverAllKeys(topology)) {
-            vouchedFor();
-            return;
-        }
-        long responded = vouched + strangers.stream().filter(topology::isMember).count();
-        boolean hasMajority = responded >= Vouchers.needed(topology.members().size());
-        if (!confirmed && vouched > 0 && (hasMajority || !vouchers.hasOnlyGrown(topology))) {
-            if (beginQuarantine()) {
-                quarantineIsPrecaution = true;
-                keep(incarnations);
-                whenQuarantined.run();
-            }
-            confirm();
-        }
-        updateGate();
-    }
-
-    private void vouchedFor() {
-        confirm();
-        if (quarantineIsPrecaution) {
-            endQuarantine();
-        }
-    }
-
-    private static Incarnation parsed(String text) {
-        if (text == null) {
-            return null;
-        }
-        try {
-            return Incarnation.parse(text);
-        } catch (IllegalArgumentException unreadable) {
-            return null;
-        }
-    }
-
-    private Future<Void> rolledBack(Incarnation known) {
-        quarantineIsPrecaution = false;
-        boolean begins = beginQuarantine();
-        updateGate();
-        Future<Void> kept = behind(known);
-        if (begins) {
-            whenQuarantined.run();
-        }
-        return kept;
-    }
-
-    /** Marks the files for a check if checks are enabled and none is running. Returns whether it did. */
-    private boolean beginQuarantine() {
-        if (whenQuarantined == null || incarnations.isQuarantined()) {
-            return false;
-        }
-        incarnations = incarnations.withQuarantine(true);
-        updateGate();
-        return true;
-    }
-
-    private Future<Void> behind(Incarnation known) {
-        Incarnations renewed = incarnations.renewed(known, entropy);
-        incarnations = renewed;
-        actorRenewed();
-        store.publish(renewed);
-        whenBehind.accept(known);
-        lossUnsaved = true;
-        Future<Void> kept = keep(renewed);
-        confirm();
-        return kept;
+        return saved;
     }
 
     private void decide() {
-        if (!heardAll && topology.memberIds().stream().allMatch(id -> id.equals(self) || heard.contains(id))) {
-            heardAll = true;
-            heard.clear();
-        }
-        if (!actorSettled
-                && topology.members().stream()
-                        .map(Member::id)
-                        .allMatch(id -> id.equals(self) || (witnesses.contains(id) && informed.contains(id)))) {
-            actorSettled = true;
-        }
-        if (awaitsVouchers() && !vouchers.isEmpty()) {
+        evidence.review(topology);
+        actor.review(topology);
+        if (trust.awaitsVouchers()) {
             countVouchers();
         }
-        if (!confirmed && (heardAll || !awaitsFirstResponses)) {
-            confirmIfEnough();
+        if (trust.awaitsMembers() && (evidence.hasHeardAll() || firstResponses.isComplete())) {
+            countStrangers();
         }
     }
 
-    private void confirmIfEnough() {
-        long others = topology.members().stream()
-                .filter(member -> !member.id().equals(self))
-                .count();
-        int w = topology.layout().quorumOr(configured).w();
-        // A node without ranges hears from each range's possible holders before it serves that range, so a lost zone
-        // need not block it. That remains true if its first ranges arrive before it has heard from enough members.
-        // A joining node has no ranges either.
-        hasHeldNothing |= readGate.holdsNothing();
-        long mayMiss = hasHeldNothing || topology.hasApplied(self) ? Math.max(w - 1, (others - 1) / 2) : w - 1;
-        // All other members except as many as a write may miss, and more than can have lost their disks together with
-        // this node.
-        long enough = Math.min(others, Math.max(1, Math.max(w - 1, others - mayMiss)));
-        if (strangers.stream().filter(topology::isMember).count() >= enough) {
-            confirm();
-        }
-    }
-
-    private void confirm() {
-        if (!confirmed) {
-            confirmed = true;
-            strangers.clear();
-            if (listIsLater && !incarnations.isQuarantined()) {
-                listIsLater = false;
-                keep(incarnations);
+    private void countVouchers() {
+        switch (evidence.countVouchers(policy, topology)) {
+            case COMPLETE -> {
+                heardEnough();
+                if (trust instanceof FileTrust.CheckingAsPrecaution) {
+                    endQuarantine();
+                }
             }
-            updateGate();
+            case UNLIKELY -> {
+                if (canDoubt()) {
+                    checkAsPrecaution();
+                }
+                heardEnough();
+            }
+            case PENDING -> updateGate();
         }
     }
 
-    private Future<Void> keep(Incarnations changed) {
-        incarnations = changed;
-        store.publish(changed);
-        if (saving) {
-            if (nextSave == null) {
-                nextSave = Promise.promise();
-            }
-            saved = nextSave.future();
-        } else {
-            Promise<Void> promise = Promise.promise();
-            saved = promise.future();
-            save(promise);
+    private void countStrangers() {
+        if (readGate.holdsNothing()) {
+            evidence.heldNothing();
+        }
+        if (evidence.hasEnoughStrangers(
+                topology, topology.layout().quorumOr(configured).w())) {
+            heardEnough();
+        }
+    }
+
+    private boolean canDoubt() {
+        return policy.checksAfterStart() && trust instanceof FileTrust.AwaitingMembers;
+    }
+
+    private Future<Void> checkAsPrecaution() {
+        enter(trust.doubted());
+        Future<Void> saved = file.save();
+        beginCheck.run();
+        return saved;
+    }
+
+    private Future<Void> rolledBack(Incarnation known) {
+        if (!policy.checksAfterStart()) {
+            return behind(known);
+        }
+        boolean wasChecking = trust.isChecking();
+        enter(trust.foundOld());
+        Future<Void> saved = behind(known);
+        if (!wasChecking) {
+            beginCheck.run();
         }
         return saved;
     }
 
-    /** Retries saving a loss that could not be written to disk. Call this periodically. */
-    public void saveLossAgain() {
-        if (lossUnsaved && !saving) {
-            keep(incarnations);
+    /** Takes a new incarnation after a loss. The node is confirmed last, once the lost ranges are closed to reads. */
+    private Future<Void> behind(Incarnation known) {
+        file.set(incarnations().renewed(known, entropy));
+        actor.renewed();
+        file.publish();
+        whenBehind.accept(known);
+        Future<Void> saved = file.saveWithLoss();
+        heardEnough();
+        return saved;
+    }
+
+    private void heardEnough() {
+        boolean wasMarked = trust.needsCheckAfterRestart();
+        enter(trust.heardEnough());
+        if (wasMarked && !trust.needsCheckAfterRestart()) {
+            file.save();
         }
     }
 
-    /**
-     * Saves a loss first and the new incarnation second, because in the other order a crash in between would hide the
-     * loss. A failing disk blocks no caller: whatever is not saved now will be reported again after the next start.
-     */
-    private void save(Promise<Void> promise) {
-        saving = true;
-        if (isConfirmed()) {
-            incarnations = incarnations.withUncheckedLevel(0);
-        }
-        Incarnations due = (advanceDue ? incarnations.advanced() : incarnations)
-                .withQuarantine(incarnations.isQuarantined() || listIsLater);
-        Incarnations changed = rejoin == null ? due : rejoin.mark(due, configured.n());
-        advanceDue = false;
-        unsaved = false;
-        boolean withLoss = lossUnsaved;
-        lossUnsaved = false;
-        Future<Void> before = withLoss ? store.saveLoss() : Future.succeededFuture();
-        before.compose(kept -> store.save(changed)).onComplete(done -> {
-            saving = false;
-            saveFailure = done.cause();
-            lossUnsaved |= withLoss && done.failed();
-            unsaved |= done.failed();
-            if (done.succeeded() && changed.own().follows(incarnations.own())) {
-                incarnations = incarnations.advanced();
-                store.publish(incarnations);
-            }
-            promise.complete();
-            if (nextSave != null) {
-                Promise<Void> next = nextSave;
-                nextSave = null;
-                save(next);
-            }
-        });
+    /** Every change of state passes through here. The caller decides when it is saved. */
+    private void enter(FileTrust next) {
+        trust = next;
+        file.set(incarnations().withQuarantine(next.isChecking()));
+        updateGate();
+    }
+
+    private void updateGate() {
+        readGate.trust(trust, evidence.vouchedRanges());
     }
 }

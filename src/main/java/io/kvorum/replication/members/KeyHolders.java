@@ -3,6 +3,7 @@ package io.kvorum.replication.members;
 import io.kvorum.cluster.CleanupReports;
 import io.kvorum.cluster.CleanupReports.Report;
 import io.kvorum.cluster.Topology;
+import io.kvorum.replication.trust.Vouchers;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;

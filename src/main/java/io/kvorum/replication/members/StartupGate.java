@@ -80,7 +80,7 @@ public final class StartupGate {
      * @return fails with NOT_READY if a new node has not heard from any other node
      */
     public Future<Void> acquainted() {
-        if (incarnationMonitor.isAcquainted() && (incarnationMonitor.isActorSettled() || contact.isComplete())) {
+        if (incarnationMonitor.isAcquainted() && (incarnationMonitor.actor().isSettled() || contact.isComplete())) {
             return ended();
         }
         if (contact.isComplete()) {
@@ -105,8 +105,8 @@ public final class StartupGate {
      * later writes were lost.
      */
     public void settleActor() {
-        if (!incarnationMonitor.isActorSettled()) {
-            incarnationMonitor.actorRenewed();
+        if (!incarnationMonitor.actor().isSettled()) {
+            incarnationMonitor.actor().renewed();
             renewActor.run();
         }
     }

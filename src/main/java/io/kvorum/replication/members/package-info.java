@@ -8,6 +8,7 @@
  *   <li>Differing member lists are merged ({@code Membership}). Each node corrects its own entry ({@code LocalMember}).
  *   <li>After a start, a node learns from what the other nodes remember whether its disk was replaced or rolled back
  *       ({@code IncarnationMonitor}). If so, it takes a new incarnation and actor, and receives all its ranges again.
+ *       {@code FileTrust} names the states, and {@code Duty} says what the node may do in each.
  *   <li>Pings compare the clocks ({@code ClockMonitor}). A level is required once all members speak it, and used once
  *       all members require it ({@code LevelMonitor}).
  *   <li>Members pass on their reports of cleanups ({@code FormerReplicas}), which tell a purge whom to ask

@@ -5,7 +5,7 @@ import io.kvorum.replication.Replicas;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.KeyHolders;
-import io.kvorum.replication.quarantine.PurgeStatuses;
+import io.kvorum.replication.quarantine.PurgeConditions;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.storage.table.Expired;
 import io.vertx.core.Future;
@@ -27,15 +27,15 @@ final class HeldBackScan {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final Purges.Host host;
-    private final PurgeStatuses statuses;
+    private final PurgeConditions conditions;
     private volatile long bytes;
 
-    HeldBackScan(BackgroundContext context, Purges.Host host, PurgeStatuses statuses) {
+    HeldBackScan(BackgroundContext context, Purges.Host host, PurgeConditions conditions) {
         this.context = context;
         this.settings = context.settings();
         this.ports = context.ports();
         this.host = host;
-        this.statuses = statuses;
+        this.conditions = conditions;
     }
 
     void start() {
@@ -58,7 +58,7 @@ final class HeldBackScan {
             return Future.succeededFuture(EVERY_MILLIS);
         }
         // The check of a member's files may be waiting for the members that are down.
-        return statuses.isAnyQuarantined().compose(arePaused -> scan(down, arePaused));
+        return conditions.isAnyQuarantined().compose(arePaused -> scan(down, arePaused));
     }
 
     private Future<Long> scan(Set<String> down, boolean arePaused) {

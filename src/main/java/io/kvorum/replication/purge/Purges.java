@@ -18,6 +18,7 @@ import io.kvorum.replication.paxos.Paxos;
 import io.kvorum.replication.quarantine.OldFiles;
 import io.kvorum.replication.repair.HintedHandoff;
 import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.trust.Duty;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.table.Expired;
 import io.kvorum.version.Level;
@@ -72,12 +73,12 @@ public final class Purges implements Subsystem {
                         : host.peers().purge(node, request, deadlineNanos);
         cleanup = new Cleanup(context, cleanupHost());
         cleanupCheck = new CleanupCheck(context, host, hintedHandoff, oldFiles.advance());
-        heldBack = new HeldBackScan(context, host, oldFiles.statuses());
+        heldBack = new HeldBackScan(context, host, oldFiles.conditions());
         tombstones = new TombstonePurge(
                 context,
                 storage::tombstones,
                 all,
-                oldFiles.statuses()::verifyAndInheritAge,
+                oldFiles.conditions()::verifyAndInheritAge,
                 host.formerReplicas()::holders,
                 membership::layout);
         expiredRecordPurge = new ExpiredRecordPurge(
@@ -108,7 +109,7 @@ public final class Purges implements Subsystem {
                 host.storage(),
                 host.digests(),
                 host.members().membership()::layout,
-                monitor::isConfirmed,
+                () -> host.members().readGate().allows(Duty.HAND_OVER),
                 () -> host.paxos().gate().kept(),
                 node -> monitor.incarnations()
                         .knownOf(node)

@@ -130,7 +130,7 @@ final class ReservedKeyPurge {
         Visit(Ring by) {
             this.by = by;
             this.permit = new PurgePermit(
-                    oldFiles.statuses()::verifyAndInheritAge,
+                    oldFiles.conditions()::verifyAndInheritAge,
                     host.formerReplicas()::holders,
                     PurgePermit.down(by.nodes(), ports));
             this.notHeldBack = permit.notHeldBack();

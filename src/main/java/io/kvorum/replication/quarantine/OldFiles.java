@@ -12,6 +12,7 @@ import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.members.FormerReplicas;
 import io.kvorum.replication.members.Members;
 import io.kvorum.replication.transfer.RangeTransfer;
+import io.kvorum.replication.trust.Duty;
 import io.kvorum.replication.walk.RecordWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.metadata.PurgeHorizon;
@@ -26,6 +27,7 @@ public final class OldFiles implements Subsystem {
     private final ReplicationPorts ports;
     private final Host host;
     private final PurgeStatuses statuses;
+    private final PurgeConditions conditions;
     private final IncarnationAdvance advance;
     private final Quarantine quarantine;
 
@@ -82,8 +84,9 @@ public final class OldFiles implements Subsystem {
         this.ports = context.ports();
         this.host = host;
         statuses = new PurgeStatuses(settings, ports, host);
+        conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
-        quarantine = new Quarantine(context, host, statuses);
+        quarantine = new Quarantine(context, host, statuses, conditions);
     }
 
     @Override
@@ -100,7 +103,7 @@ public final class OldFiles implements Subsystem {
 
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */
     public Future<Record> received(String key) {
-        return host.members().incarnationMonitor().isConfirmed()
+        return host.members().readGate().allows(Duty.WITNESS)
                 ? host.storage().held(key, ports.nanosIn(settings.peerTimeoutMillis()))
                 : Future.failedFuture(new KvorumException(
                         FailureCode.NOT_READY, "The node has not yet confirmed that its data is complete"));
@@ -108,6 +111,10 @@ public final class OldFiles implements Subsystem {
 
     public PurgeStatuses statuses() {
         return statuses;
+    }
+
+    public PurgeConditions conditions() {
+        return conditions;
     }
 
     public IncarnationAdvance advance() {

@@ -11,9 +11,8 @@ import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.quarantine.PurgeStatus.State;
-import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.replication.trust.Duty;
 import io.vertx.core.Future;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -148,12 +147,13 @@ public final class PurgeStatuses {
         }));
     }
 
-    private State ownState() {
+    /** The state that this node reports; null while it awaits members. */
+    State ownState() {
         IncarnationMonitor incarnationMonitor = host.members().incarnationMonitor();
-        if (incarnationMonitor.incarnations().isQuarantined()) {
+        if (incarnationMonitor.trust().isChecking()) {
             return State.QUARANTINED;
         }
-        if (!incarnationMonitor.isConfirmed()) {
+        if (!host.members().readGate().allows(Duty.WITNESS)) {
             return null;
         }
         boolean isReceiving = host.members().readGate().isClosed();
@@ -194,66 +194,6 @@ public final class PurgeStatuses {
                             : Future.succeededFuture(status);
                 })
                 .onSuccess(status -> host.formerReplicas().learn(status.cleanups()));
-    }
-
-    /**
-     * Yields the members, including this node, that keep all purges from starting: those that may be running on old files,
-     * keep tombstones forever, or did not report a status. Purges can do without a few silent members. Nodes that have restarted cannot have heard
-     * those, and then count as verified because a majority has vouched for them. If the result is empty, this node also
-     * inherits the cluster's age from the other members. Never fails.
-     */
-    public Future<List<String>> verifyAndInheritAge() {
-        return ofOthers().map(others -> {
-            boolean doesWithout = canDoWithoutSilent(others);
-            List<String> unverified = host.members().membership().topology().memberIds().stream()
-                    .filter(id -> id.equals(settings.self())
-                            ? !isVerified(ownState(), doesWithout)
-                            : !allowsPurges(others.get(id), doesWithout))
-                    .toList();
-            if (unverified.isEmpty()) {
-                inheritAge(others.values());
-            }
-            return unverified;
-        });
-    }
-
-    /** Whether some members have reported no status, but so few that purges can do without them. */
-    boolean canDoWithoutSilent(Map<String, PurgeStatus> others) {
-        List<String> silent = host.members().membership().topology().memberIds().stream()
-                .filter(id -> !id.equals(settings.self()) && !others.containsKey(id))
-                .toList();
-        return !silent.isEmpty() && host.formerReplicas().holders().canDoWithout(silent);
-    }
-
-    /** Yields whether this node or another member is checking its files, which pauses all purges. Never fails. */
-    public Future<Boolean> isAnyQuarantined() {
-        return ofOthers()
-                .map(others -> ownState() == State.QUARANTINED
-                        || others.values().stream().anyMatch(status -> status.state() == State.QUARANTINED));
-    }
-
-    /**
-     * Adopts the earliest time at which any member says that the cluster began. A founder that started late, or a node
-     * that joined under version 0.5.0, has not inherited that time.
-     */
-    private void inheritAge(Collection<PurgeStatus> others) {
-        others.stream()
-                .filter(status -> !status.equals(PurgeStatus.UNKNOWN))
-                .mapToLong(status -> status.horizon().sinceMillis())
-                .min()
-                .ifPresent(since -> host.storage().inherit(new PurgeHorizon(since, 0, 0)));
-    }
-
-    private static boolean allowsPurges(PurgeStatus statusOrNull, boolean doesWithoutSome) {
-        return statusOrNull == null
-                ? doesWithoutSome
-                : !statusOrNull.keepsForever() && isVerified(statusOrNull.state(), doesWithoutSome);
-    }
-
-    private static boolean isVerified(State stateOrNull, boolean doesWithoutSome) {
-        return stateOrNull != null
-                && (doesWithoutSome || stateOrNull != State.UNVERIFIED)
-                && stateOrNull != State.QUARANTINED;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.kvorum.replication.quarantine.PurgeEvidence.Verdict;
 import io.kvorum.replication.quarantine.Witnesses.Role;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
+import io.kvorum.replication.trust.CheckPolicy;
 import io.kvorum.replication.walk.PacedWalk;
 import io.kvorum.ring.Ring;
 import io.kvorum.storage.metadata.PurgeHorizon;
@@ -56,6 +57,7 @@ final class Quarantine implements PacedWalk.Visitor {
     private final OldFiles.Host host;
     private final Members members;
     private final PurgeStatuses statuses;
+    private final PurgeConditions conditions;
 
     /** Whether all nodes have marked their tombstones with {@link #SET_ASIDE} since the time of the files. */
     private final boolean trustsDigests;
@@ -94,7 +96,7 @@ final class Quarantine implements PacedWalk.Visitor {
     private long keptInDoubt;
     private long keptBeforeScan;
 
-    Quarantine(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses) {
+    Quarantine(BackgroundContext context, OldFiles.Host host, PurgeStatuses statuses, PurgeConditions conditions) {
         this.context = context;
         this.settings = context.settings();
         this.ports = context.ports();
@@ -102,6 +104,7 @@ final class Quarantine implements PacedWalk.Visitor {
         this.host = host;
         this.members = host.members();
         this.statuses = statuses;
+        this.conditions = conditions;
         this.trustsDigests = levelOfFiles(members) >= Level.INDEPENDENT_RANGES.number();
     }
 
@@ -112,22 +115,28 @@ final class Quarantine implements PacedWalk.Visitor {
     }
 
     void start() {
-        boolean mayHoldPurgedValues = settings.retention().isLimited() && !members.startedEmpty();
-        if (mayHoldPurgedValues) {
+        CheckPolicy policy = policy();
+        members.incarnationMonitor().checkFiles(policy, this::begin);
+        if (policy.checksAfterStart()) {
             guardSiblings();
-            members.incarnationMonitor().onQuarantine(this::begin);
-            // Not the level in use, because old files may date from before the cluster reached it.
-            if (speaksIndependentRanges()) {
-                members.incarnationMonitor().expectSkippedMembers(members.membership()::ring);
-            }
             members.incarnationMonitor().awaitFirstResponses(context.scope().delay(settings.peerTimeoutMillis()));
-        }
-        if (settings.retention().isLimited()) {
-            members.incarnationMonitor().onRejoin(this::begin);
         }
         if (!isDone()) {
             begin();
         }
+    }
+
+    private CheckPolicy policy() {
+        if (!settings.retention().isLimited()) {
+            return new CheckPolicy.NoPurges();
+        }
+        if (members.startedEmpty()) {
+            return new CheckPolicy.NewFiles();
+        }
+        // Not the level in use, because old files may date from before the cluster reached it.
+        return speaksIndependentRanges()
+                ? new CheckPolicy.EnoughVouchers(members.membership()::ring)
+                : new CheckPolicy.AnyVoucher();
     }
 
     private void guardSiblings() {
@@ -285,7 +294,7 @@ final class Quarantine implements PacedWalk.Visitor {
      */
     @Override
     public boolean isDone() {
-        return !members.incarnationMonitor().incarnations().isQuarantined();
+        return !members.incarnationMonitor().trust().isChecking();
     }
 
     private void ended(boolean whole) {
@@ -341,7 +350,7 @@ final class Quarantine implements PacedWalk.Visitor {
             this.ofWitnesses = ringOfWitnesses(by.ring());
             this.ownHorizon = ownHorizon;
             this.witnesses = new Witnesses(settings.self(), by.ring().nodes(), others);
-            this.doesWithoutSome = statuses.canDoWithoutSilent(others);
+            this.doesWithoutSome = conditions.canDoWithoutSilent(others);
             this.part = part;
         }
 

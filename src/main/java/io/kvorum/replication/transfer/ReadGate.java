@@ -2,14 +2,16 @@ package io.kvorum.replication.transfer;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.trust.Duty;
+import io.kvorum.replication.trust.FileTrust;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.ring.RingMembers;
 
 /**
  * Keeps a node from serving reads of key ranges that it is still receiving. Its "not found" would otherwise count
- * toward a quorum in place of a replica that has the key. Only the coordinator's event loop closes and opens the gate,
- * but any thread may query it.
+ * toward a quorum in place of a replica that has the key. The gate also enforces the table in {@link Duty}.
+ * Only the coordinator's event loop closes and opens the gate, but any thread may query it.
  */
 public final class ReadGate {
     /** A placeholder for the settled epoch of a node that has lost its data. */
@@ -17,13 +19,11 @@ public final class ReadGate {
 
     private final String self;
 
-    private volatile State state = new State(null, null, NEVER, SkippedEpochs.NOTHING, true);
+    private volatile State state =
+            new State(null, null, NEVER, SkippedEpochs.NOTHING, new FileTrust.Confirmed(), KeyRanges.NONE);
     private volatile boolean trustsLeavers;
     private volatile boolean guardsSiblings;
     private volatile KeyRanges accepted = KeyRanges.ALL;
-
-    /** The keys that this node serves although it is not confirmed. */
-    private volatile KeyRanges vouched = KeyRanges.NONE;
 
     private long generation;
 
@@ -36,10 +36,24 @@ public final class ReadGate {
      * @param held the keys that this node is known to hold; null if it holds all that it should
      * @param settled while this node lacks keys, the last epoch at which it held them all
      * @param passedOver the epochs whose keys this node may never have received
-     * @param confirmed whether it has been determined if this node still holds what it once acknowledged
+     * @param vouched the keys that this node serves while it is not confirmed
      */
     private record State(
-            RingMembers among, KeyRanges held, long settled, SkippedEpochs passedOver, boolean confirmed) {}
+            RingMembers among,
+            KeyRanges held,
+            long settled,
+            SkippedEpochs passedOver,
+            FileTrust trust,
+            KeyRanges vouched) {
+        boolean allows(Duty duty, String key) {
+            Duty.Extent extent = duty.extentIn(trust);
+            return extent == Duty.Extent.ALL || (extent == Duty.Extent.VOUCHED && vouched.contains(key));
+        }
+
+        State holding(RingMembers nowAmong, KeyRanges nowHeld, long nowSettled) {
+            return new State(nowAmong, nowHeld, nowSettled, passedOver, trust, vouched);
+        }
+    }
 
     /**
      * The keys that this node serves.
@@ -61,19 +75,19 @@ public final class ReadGate {
      */
     void close(Ring heldRing, long settled) {
         generation += state.held == null ? 0 : 1;
-        state = new State(heldRing.members(), heldRing.rangesOf(self), settled, state.passedOver, state.confirmed);
+        state = state.holding(heldRing.members(), heldRing.rangesOf(self), settled);
     }
 
     void open() {
         generation += state.held == null ? 0 : 1;
-        state = new State(null, null, NEVER, state.passedOver, state.confirmed);
+        state = state.holding(null, null, NEVER);
     }
 
     /** Also allows reads of the given ranges, while other ranges are still being received. */
     void open(KeyRanges received) {
         if (state.held != null && !received.minus(state.held).isEmpty()) {
             generation++;
-            state = new State(state.among, state.held.plus(received), state.settled, state.passedOver, state.confirmed);
+            state = state.holding(state.among, state.held.plus(received), state.settled);
         }
     }
 
@@ -104,7 +118,7 @@ public final class ReadGate {
      * to other nodes unchecked.
      */
     public KvorumException writeRefusal(String key) {
-        return guardsSiblings && !state.confirmed && !vouched.contains(key)
+        return guardsSiblings && !state.allows(Duty.WRITE_SIBLINGS, key)
                 ? new KvorumException(
                         FailureCode.NOT_READY,
                         "Node " + self + " may have started with outdated data, and has yet to check for keys that"
@@ -133,35 +147,41 @@ public final class ReadGate {
 
     /** Adds to the epochs that this node has skipped. */
     void passOver(SkippedEpochs epochs) {
-        state = new State(state.among, state.held, state.settled, state.passedOver.with(epochs), state.confirmed);
+        state = new State(
+                state.among, state.held, state.settled, state.passedOver.with(epochs), state.trust, state.vouched);
     }
 
-    /** Blocks reads until {@link #confirmed} is called, except of the ranges given to {@link #vouchedFor}. */
+    /** Blocks all reads until {@link #trust} is called. */
     public void unconfirmed() {
-        state = new State(state.among, state.held, state.settled, state.passedOver, false);
+        trust(FileTrust.atStart(false), KeyRanges.NONE);
     }
 
-    /** Sets the ranges that this node serves while it is not confirmed, because other replicas have vouched for them. */
-    public void vouchedFor(KeyRanges ranges) {
-        generation += ranges.equals(vouched) ? 0 : 1;
-        vouched = ranges;
+    /** Sets how far this node trusts its files, and which ranges other replicas have vouched for. */
+    public void trust(FileTrust trust, KeyRanges vouched) {
+        KeyRanges served = state.vouched;
+        if (trust.isConfirmed()) {
+            generation += isConfirmed() || served.isEmpty() ? 0 : 1;
+        } else {
+            served = Duty.READ.extentIn(trust) == Duty.Extent.NONE ? KeyRanges.NONE : vouched;
+            generation += served.equals(state.vouched) ? 0 : 1;
+        }
+        state = new State(state.among, state.held, state.settled, state.passedOver, trust, served);
     }
 
-    /** Notes that it has been determined whether this node still holds what it once acknowledged. */
-    public void confirmed() {
-        generation += state.confirmed || vouched.isEmpty() ? 0 : 1;
-        state = new State(state.among, state.held, state.settled, state.passedOver, true);
+    /** Whether this node trusts its files enough to perform the duty for all keys. */
+    public boolean allows(Duty duty) {
+        return duty.extentIn(state.trust) == Duty.Extent.ALL;
     }
 
     /** Whether reads of at least some keys are refused. */
     public boolean isClosed() {
         State now = state;
-        return now.held != null || !now.confirmed;
+        return now.held != null || !now.trust.isConfirmed();
     }
 
     /** Whether it has been determined if this node still holds what it once acknowledged. */
     public boolean isConfirmed() {
-        return state.confirmed;
+        return state.trust.isConfirmed();
     }
 
     /** How completely this node holds the keys that changes of the member list up to the given epoch assigned to it. */
@@ -176,7 +196,7 @@ public final class ReadGate {
     /** Why this node's record of the key must not count toward a quorum read; null if it may. */
     public KvorumException refusal(String key) {
         State now = state;
-        if (!now.confirmed && !vouched.contains(key)) {
+        if (!now.allows(Duty.READ, key)) {
             return unconfirmedRefusal();
         }
         if (now.held == null || now.held.contains(key)) {
@@ -192,13 +212,13 @@ public final class ReadGate {
      */
     public Held held() {
         State now = state;
-        if (now.confirmed) {
+        if (now.trust.isConfirmed()) {
             return new Held(now.among, now.held, generation);
         }
-        if (vouched.isEmpty()) {
+        if (now.vouched.isEmpty()) {
             throw unconfirmedRefusal();
         }
-        return new Held(RingMembers.NONE, now.held == null ? vouched : vouched.within(now.held), generation);
+        return new Held(RingMembers.NONE, now.held == null ? now.vouched : now.vouched.within(now.held), generation);
     }
 
     private KvorumException unconfirmedRefusal() {

@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.transfer.SourcePull.State;
 import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
 import java.util.List;
@@ -30,7 +31,7 @@ final class TransferRun {
     private static final int GIVE_UP_ATTEMPTS = 60;
 
     private final Wanted wanted;
-    private final Map<String, Pull> pulls = new TreeMap<>();
+    private final Map<String, SourcePull> pulls = new TreeMap<>();
     private final RangeTransfer.Ports ports;
     private final Function<String, Member> member;
     private final Runnable whenReceived;
@@ -53,33 +54,6 @@ final class TransferRun {
     private boolean missesSource;
     private boolean received;
     private boolean stopped;
-
-    /** The progress of the pull from one source. */
-    private static final class Pull {
-        private final Member lastKnown;
-        private String cursor;
-        private long count;
-        /**
-         * The failures so far. Failures that cost no progress are forgiven with the next page, or a long pull would
-         * give up on a source that does respond.
-         */
-        private int failures;
-
-        private int firstPages;
-        private int offers;
-        /** Whether the source has delivered all that it has, but is itself still receiving. */
-        private boolean receiving;
-        /** Whether the source has left, and is asked only if the members cannot stand in for it. */
-        private boolean deferred;
-        /** The latest attempt to follow an offer; null if the source has made none. */
-        private DifferencePull differences;
-        /** The last offer whose records have all arrived; null if there is none. */
-        private TransferOffer fulfilled;
-
-        Pull(Member lastKnown) {
-            this.lastKnown = lastKnown;
-        }
-    }
 
     /**
      * The records that a run asks for.
@@ -125,7 +99,7 @@ final class TransferRun {
         this.member = member;
         this.whenReceived = whenReceived;
         this.othersMayHaveMore = false;
-        sources.forEach(source -> pulls.put(source.id(), new Pull(source)));
+        sources.forEach(source -> pulls.put(source.id(), new SourcePull(source)));
     }
 
     /** Creates a run in which a source counts only if it holds all its ranges. */
@@ -138,7 +112,7 @@ final class TransferRun {
         this.member = member;
         this.whenReceived = whenReceived;
         this.othersMayHaveMore = true;
-        sources.members().forEach(source -> pulls.put(source.id(), new Pull(source)));
+        sources.members().forEach(source -> pulls.put(source.id(), new SourcePull(source)));
     }
 
     TransferRequest request() {
@@ -163,9 +137,7 @@ final class TransferRun {
     /** The sources that have yet to deliver all that they currently have. */
     Set<String> awaited() {
         Set<String> awaited = instead == null ? new TreeSet<>() : instead.awaited();
-        pulls.values().stream()
-                .filter(pull -> !pull.receiving && !pull.deferred)
-                .forEach(pull -> awaited.add(pull.lastKnown.id()));
+        pulls.values().stream().filter(pull -> pull.is(State.AWAITED)).forEach(pull -> awaited.add(pull.node()));
         return awaited;
     }
 
@@ -185,19 +157,22 @@ final class TransferRun {
      * Skips the departed sources, unless their successors turn out to lack something. Call this before {@link #start}.
      */
     void deferDeparted() {
-        pulls.forEach((node, pull) -> pull.deferred = member.apply(node) == null);
+        departed().forEach(SourcePull::defer);
     }
 
     void start() {
         pulls.keySet().forEach(wanted.progress()::expect);
-        pulls.values().stream().filter(pull -> !pull.deferred).toList().forEach(this::next);
+        pulls.values().stream()
+                .filter(pull -> !pull.is(State.DEFERRED))
+                .toList()
+                .forEach(this::next);
         endWhenReceived();
     }
 
     private void askDeferred() {
-        for (Pull pull : List.copyOf(pulls.values())) {
-            if (pull.deferred) {
-                pull.deferred = false;
+        for (SourcePull pull : List.copyOf(pulls.values())) {
+            if (pull.is(State.DEFERRED)) {
+                pull.resume();
                 next(pull);
             }
         }
@@ -206,22 +181,20 @@ final class TransferRun {
     void stop() {
         stopped = true;
         // Stopping one pull gives its turn to the next, which may already have sent a request when it is stopped too.
-        List.copyOf(pulls.values()).stream()
-                .filter(pull -> pull.differences != null)
-                .forEach(pull -> pull.differences.stop());
+        List.copyOf(pulls.values()).forEach(SourcePull::stop);
         if (instead != null) {
             instead.stop();
         }
     }
 
-    private void next(Pull pull) {
+    private void next(SourcePull pull) {
         if (stopped) {
             return;
         }
-        Member current = member.apply(pull.lastKnown.id());
-        Member source = current == null ? pull.lastKnown : current;
+        Member current = member.apply(pull.node());
+        Member source = current == null ? pull.lastKnown() : current;
         ports.source()
-                .next(source, pull.cursor == null ? request().with(TransferScan.OFFER) : request(), pull.cursor)
+                .next(source, pull.cursor() == null ? request().with(TransferScan.OFFER) : request(), pull.cursor())
                 .compose(page -> stopped || page.offer() == null
                         ? Future.succeededFuture(page)
                         : follow(pull, source, page.offer()))
@@ -232,19 +205,20 @@ final class TransferRun {
     }
 
     /** Fetches what this node lacks of the offered records, and yields an empty last page. */
-    private Future<TransferPage> follow(Pull pull, Member source, TransferOffer offer) {
-        if (pull.fulfilled != null && pull.fulfilled.isContinuedBy(offer)) {
+    private Future<TransferPage> follow(SourcePull pull, Member source, TransferOffer offer) {
+        if (pull.hasFulfilled(offer)) {
             // The source is still receiving. Comparing with it again pays only once it has finished.
             return Future.succeededFuture(new TransferPage(List.of(), null, 0, offer.state()));
         }
-        int earlierAttempts = pull.offers++;
-        pull.differences =
-                new DifferencePull(source, member.apply(source.id()) == null, wanted, offer, ports, count -> {
-                    records += count;
-                    ports.listener().received(count);
-                    pull.failures = count > 0 ? earlierAttempts : pull.failures;
-                });
-        return pull.differences.start().onSuccess(last -> pull.fulfilled = offer);
+        boolean hasLeft = member.apply(source.id()) == null;
+        return pull.follow(
+                offer,
+                onBatch -> new DifferencePull(source, hasLeft, wanted, offer, ports, onBatch.andThen(this::count)));
+    }
+
+    private void count(int merged) {
+        records += merged;
+        ports.listener().received(merged);
     }
 
     /**
@@ -258,70 +232,63 @@ final class TransferRun {
                 : merged;
     }
 
-    private void merged(Pull pull, TransferPage page) {
+    private void merged(SourcePull pull, TransferPage page) {
         if (stopped) {
             return;
         }
-        records += page.records().size();
-        pull.count += page.records().size();
-        ports.listener().received(page.records().size());
-        pull.firstPages += pull.cursor == null ? 1 : 0;
-        pull.cursor = page.cursor();
+        count(page.records().size());
+        pull.merged(page);
         if (page.cursor() != null) {
-            pull.failures = pull.firstPages - 1;
-            wanted.progress()
-                    .advancedWithoutOffer(pull.lastKnown.id(), page.bytes())
-                    .onSuccess(allowed -> next(pull));
-        } else if (page.total() != pull.count) {
+            wanted.progress().advancedWithoutOffer(pull.node(), page.bytes()).onSuccess(allowed -> next(pull));
+        } else if (page.total() != pull.records()) {
             failed(
                     pull,
-                    new IllegalStateException("Expected " + page.total() + " records, but received " + pull.count));
+                    new IllegalStateException("Expected " + page.total() + " records, but received " + pull.records()));
         } else if (page.state() == TransferPage.State.RECEIVING || page.state() == TransferPage.State.GAINING) {
-            sufficed |= !received && suffices.test(pull.lastKnown.id(), page.state());
-            pull.receiving = true;
+            sufficed |= !received && suffices.test(pull.node(), page.state());
+            pull.foundSourceReceiving();
             whenIncomplete.run();
             failed(pull, new IllegalStateException("The source node is itself still receiving data"));
         } else {
-            sufficed |= !received && suffices.test(pull.lastKnown.id(), page.state());
+            sufficed |= !received && suffices.test(pull.node(), page.state());
             if (page.state() == TransferPage.State.WHOLE) {
                 done++;
             } else {
                 missesSource = true;
                 whenIncomplete.run();
             }
-            pulls.remove(pull.lastKnown.id());
-            wanted.progress().delivered(pull.lastKnown.id());
-            wanted.progress().advanced(pull.lastKnown.id(), page.bytes());
+            pulls.remove(pull.node());
+            wanted.progress().delivered(pull.node());
+            wanted.progress().advanced(pull.node(), page.bytes());
             endWhenReceived();
         }
     }
 
-    private void failed(Pull pull, Throwable failure) {
+    private void failed(SourcePull pull, Throwable failure) {
         if (stopped) {
             return;
         }
-        String node = pull.lastKnown.id();
-        if (!TransferCursors.isRepeatable(pull.cursor) || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
-            pull.cursor = null;
-            pull.count = 0;
+        String node = pull.node();
+        if (!TransferCursors.isRepeatable(pull.cursor()) || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
+            pull.startOver();
             wanted.progress().failed(node);
         }
-        pull.failures++;
-        if (pull.failures >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
+        pull.failed();
+        if (pull.failures() >= GIVE_UP_ATTEMPTS && member.apply(node) == null) {
             missesSource = true;
             ports.listener().sourceGivenUp(node);
             drop(node);
             return;
         }
-        long delay = ports.backoff().delayMillis(pull.failures);
+        long delay = ports.backoff().delayMillis(pull.failures());
         ports.listener().sourceFailed(node, failure, delay);
         ports.scheduler().after(delay, () -> retry(pull));
         endWhenReceived();
     }
 
     /** Asks a source again, unless it has left without ever having run. */
-    private void retry(Pull pull) {
-        String node = pull.lastKnown.id();
+    private void retry(SourcePull pull) {
+        String node = pull.node();
         if (stopped || member.apply(node) != null) {
             next(pull);
             return;
@@ -349,7 +316,8 @@ final class TransferRun {
         if (stopped || received) {
             return;
         }
-        boolean allGave = !othersMayHaveMore && pulls.values().stream().allMatch(pull -> pull.receiving);
+        boolean allGave =
+                !othersMayHaveMore && pulls.values().stream().allMatch(pull -> pull.is(State.SOURCE_RECEIVING));
         if (done >= needed || allGave || sufficed) {
             end();
         } else if (successors != null && instead == null && onlyDepartedAreSilent()) {
@@ -361,21 +329,25 @@ final class TransferRun {
 
     private void end() {
         received = true;
-        pulls.values().removeIf(pull -> pull.deferred);
+        pulls.values().removeIf(pull -> pull.is(State.DEFERRED));
         if (instead != null) {
             instead.stop();
         }
         whenReceived.run();
     }
 
+    private List<SourcePull> departed() {
+        return pulls.values().stream()
+                .filter(pull -> member.apply(pull.node()) == null)
+                .toList();
+    }
+
     /** Whether enough members have delivered what they have, and no departed node responds. */
     private boolean onlyDepartedAreSilent() {
-        List<Pull> departed = pulls.values().stream()
-                .filter(pull -> member.apply(pull.lastKnown.id()) == null)
-                .toList();
+        List<SourcePull> departed = departed();
         int membersLeft = pulls.size() - departed.size();
         return !departed.isEmpty()
-                && departed.stream().allMatch(pull -> pull.deferred || pull.failures > 0)
+                && departed.stream().allMatch(pull -> pull.is(State.DEFERRED) || pull.failures() > 0)
                 && successors.members().size() - membersLeft >= successors.needed();
     }
 }

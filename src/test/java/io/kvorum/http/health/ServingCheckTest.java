@@ -8,6 +8,8 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.trust.FileTrust;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.testing.ManualClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,7 +79,7 @@ class ServingCheckTest {
         gate.unconfirmed();
         check.pinged("b", UP);
         assertThat(stage("a", "b")).isEqualTo("unconfirmed");
-        gate.confirmed();
+        gate.trust(new FileTrust.Confirmed(), KeyRanges.NONE);
         assertThat(stage("a", "b")).isEqualTo("unreached");
     }
 

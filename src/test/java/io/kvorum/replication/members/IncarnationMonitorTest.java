@@ -10,6 +10,7 @@ import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
 import io.kvorum.replication.transfer.ReadGate;
+import io.kvorum.replication.trust.CheckPolicy;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.SeededEntropy;
@@ -135,7 +136,7 @@ class IncarnationMonitorTest {
     void files_are_checked_for_a_newer_member_until_an_older_one_vouches_for_them() {
         IncarnationMonitor watch = watch(3, started, false);
         List<String> checks = new ArrayList<>();
-        watch.onQuarantine(() -> checks.add("begun"));
+        watch.checkFiles(new CheckPolicy.AnyVoucher(), () -> checks.add("begun"));
 
         watch.hear("node4", OTHER, null);
         saves.get(0).complete();
@@ -149,9 +150,8 @@ class IncarnationMonitorTest {
 
     private IncarnationMonitor needingMajority(int members, List<String> checks) {
         IncarnationMonitor watch = watch(members, started, false);
-        watch.onQuarantine(() -> checks.add("begun"));
         ring = PLACEMENT.ring(1, members(members).ringMembers());
-        watch.expectSkippedMembers(() -> ring);
+        watch.checkFiles(new CheckPolicy.EnoughVouchers(() -> ring), () -> checks.add("begun"));
         return watch;
     }
 
@@ -474,12 +474,12 @@ class IncarnationMonitorTest {
         watch.hear("node2", OTHER, started.ownText());
         watch.hear("node3", OTHER, null);
         assertThat(answersReads()).as("one witness is enough for reads").isTrue();
-        assertThat(watch.isActorSettled())
+        assertThat(watch.actor().isSettled())
                 .as("node3 may not hear of this start before it is forgotten")
                 .isFalse();
         watch.hear("node3", OTHER, started.ownText());
 
-        assertThat(watch.isActorSettled()).isTrue();
+        assertThat(watch.actor().isSettled()).isTrue();
     }
 
     @Test
@@ -488,7 +488,7 @@ class IncarnationMonitorTest {
 
         watch.hear("node2", OTHER, started.ownText());
 
-        assertThat(watch.isActorSettled()).isFalse();
+        assertThat(watch.actor().isSettled()).isFalse();
     }
 
     @Test
@@ -498,7 +498,7 @@ class IncarnationMonitorTest {
         watch.hear("node2", OTHER, "?");
         watch.hear("node2", OTHER, started.ownText());
 
-        assertThat(watch.isActorSettled()).isFalse();
+        assertThat(watch.actor().isSettled()).isFalse();
     }
 
     @Test
@@ -509,21 +509,21 @@ class IncarnationMonitorTest {
 
         watch.changed(members(2), null, null);
 
-        assertThat(watch.isActorSettled()).isTrue();
+        assertThat(watch.actor().isSettled()).isTrue();
     }
 
     @Test
     void actor_that_is_kept_or_new_stays_so_when_members_come() {
         IncarnationMonitor alone = watch(1, started, false);
         IncarnationMonitor renewed = watch(3, started, false);
-        assertThat(alone.isActorSettled()).isTrue();
-        renewed.actorRenewed();
+        assertThat(alone.actor().isSettled()).isTrue();
+        renewed.actor().renewed();
 
         alone.changed(members(3), null, null);
         renewed.changed(members(4), null, null);
 
-        assertThat(alone.isActorSettled()).isTrue();
-        assertThat(renewed.isActorSettled()).isTrue();
+        assertThat(alone.actor().isSettled()).isTrue();
+        assertThat(renewed.actor().isSettled()).isTrue();
     }
 
     @Test
@@ -532,7 +532,7 @@ class IncarnationMonitorTest {
 
         watch.hear("node2", OTHER, started.ownText());
 
-        assertThat(watch.isActorSettled()).isTrue();
+        assertThat(watch.actor().isSettled()).isTrue();
     }
 
     @Test

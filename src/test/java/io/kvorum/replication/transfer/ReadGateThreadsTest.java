@@ -1,6 +1,8 @@
 package io.kvorum.replication.transfer;
 
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.trust.FileTrust;
+import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
 import io.kvorum.testing.Interleavings;
 import io.kvorum.testing.Rings;
@@ -54,7 +56,7 @@ class ReadGateThreadsTest {
 
         @Operation(nonParallelGroup = COORDINATOR)
         public void confirmed() {
-            readGate.confirmed();
+            readGate.trust(new FileTrust.Confirmed(), KeyRanges.NONE);
         }
 
         @Operation

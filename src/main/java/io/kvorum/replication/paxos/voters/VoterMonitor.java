@@ -19,6 +19,7 @@ import io.kvorum.replication.paxos.voters.VoterMessages.ElectionReply;
 import io.kvorum.replication.paxos.voters.VoterMessages.ElectionRequest;
 import io.kvorum.replication.paxos.voters.VoterMessages.Pull;
 import io.kvorum.replication.paxos.voters.VoterMessages.Report;
+import io.kvorum.replication.trust.Duty;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.version.ConflictPolicy;
@@ -106,7 +107,7 @@ public final class VoterMonitor {
 
         /** Whether it has been determined if the node still holds what it once acknowledged. */
         boolean trusted() {
-            return members.incarnationMonitor().isConfirmed();
+            return members.readGate().allows(Duty.ELECT);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.kvorum.replication.members;
+package io.kvorum.replication.trust;
 
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
  *   <li>No purge does without a member below level 7. Its word covers all keys.
  *   <li>No purge of a key does without the key's replicas. A voucher's word covers the keys that both nodes have
  *       replicated ever since the files were written.
- *   <li>No purge does without half of the members ({@link KeyHolders#canDoWithout}). The word of that many covers all
+ *   <li>No purge does without half of the members ({@code KeyHolders.canDoWithout}). The word of that many covers all
  *       keys.
  * </ul>
  */
-final class Vouchers {
+public final class Vouchers {
     private final String self;
 
     /** The member list in the files. */
@@ -49,7 +49,7 @@ final class Vouchers {
     }
 
     /** The number of other members that form a majority with this node. */
-    static int needed(int members) {
+    public static int needed(int members) {
         return members / 2;
     }
 

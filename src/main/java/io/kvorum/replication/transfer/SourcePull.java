@@ -1,0 +1,130 @@
+package io.kvorum.replication.transfer;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.failure.Invariant;
+import io.vertx.core.Future;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/**
+ * The progress of a {@link TransferRun}'s pull from one source. The run forgets the pull once the source has delivered
+ * everything, or has been given up.
+ */
+final class SourcePull {
+    enum State {
+        /** The source has left, and is asked only if the members cannot stand in for it. */
+        DEFERRED,
+        /** The source has yet to deliver all that it has. */
+        AWAITED,
+        /** The source has delivered all that it had, but is itself still receiving. It is asked again until it has finished. */
+        SOURCE_RECEIVING
+    }
+
+    private final Member lastKnown;
+    private State state = State.AWAITED;
+
+    /** Where the next page begins; null before the first page and after the last. */
+    private String cursor;
+
+    /** The records in the pages since the pull last started over. */
+    private long records;
+
+    /**
+     * The failures so far. Failures that cost no progress are forgiven with the next page, or a long pull would give up
+     * on a source that does respond.
+     */
+    private int failures;
+
+    private int firstPages;
+    private int offers;
+
+    /** The latest attempt to follow an offer; null if the source has made none. */
+    private DifferencePull differences;
+
+    /** The last offer whose records have all arrived; null if there is none. */
+    private TransferOffer fulfilled;
+
+    SourcePull(Member lastKnown) {
+        this.lastKnown = lastKnown;
+    }
+
+    /** The source, at the address that it had when the run began. */
+    Member lastKnown() {
+        return lastKnown;
+    }
+
+    String node() {
+        return lastKnown.id();
+    }
+
+    boolean is(State expected) {
+        return state == expected;
+    }
+
+    void defer() {
+        Invariant.check(is(State.AWAITED), "a source that has not delivered yet", state);
+        state = State.DEFERRED;
+    }
+
+    void resume() {
+        Invariant.check(is(State.DEFERRED), "a deferred source", state);
+        state = State.AWAITED;
+    }
+
+    void foundSourceReceiving() {
+        Invariant.check(!is(State.DEFERRED), "a source that was asked", state);
+        state = State.SOURCE_RECEIVING;
+    }
+
+    String cursor() {
+        return cursor;
+    }
+
+    long records() {
+        return records;
+    }
+
+    int failures() {
+        return failures;
+    }
+
+    void merged(TransferPage page) {
+        records += page.records().size();
+        firstPages += cursor == null ? 1 : 0;
+        cursor = page.cursor();
+        if (cursor != null) {
+            failures = firstPages - 1;
+        }
+    }
+
+    void failed() {
+        failures++;
+    }
+
+    void startOver() {
+        cursor = null;
+        records = 0;
+    }
+
+    /** Whether the offer only continues one whose records have all arrived. */
+    boolean hasFulfilled(TransferOffer offer) {
+        return fulfilled != null && fulfilled.isContinuedBy(offer);
+    }
+
+    /**
+     * Fetches what this node lacks of the offered records, and yields an empty last page.
+     *
+     * @param attempt creates the attempt, given a listener for the number of records in each batch
+     */
+    Future<TransferPage> follow(TransferOffer offer, Function<IntConsumer, DifferencePull> attempt) {
+        int earlierAttempts = offers++;
+        differences = attempt.apply(count -> failures = count > 0 ? earlierAttempts : failures);
+        return differences.start().onSuccess(last -> fulfilled = offer);
+    }
+
+    void stop() {
+        if (differences != null) {
+            differences.stop();
+        }
+    }
+}
