@@ -37,7 +37,7 @@ public static final Told ABSENT = read(null, null);
 
     /** The answer to a repeat that was replaced at once does not name the ETag under which readers saw its first attempt. */
     public static Told written(String etag, HybridTimestamp timestamp, boolean byClock) {
-        return new Told(Outcome.WRITTEN, null, REPLACED.equals(etag) ? null : etag, timestamp, byClock);
+        return new Told(Outcome.WRITTEN, null, etag == null || etag.replace("\"", "").equals(REPLACED) ? null : etag, timestamp, byClock);
     }
 
     public static Told conditionFailed(String standing) {
