@@ -21,6 +21,9 @@ import java.util.Set;
 /**
  * The channel for all calls from this node's views to one member's journal. It keeps one long poll open, and batches
  * the views' subscriptions, so that any number of watches uses a bounded number of connections.
+ *
+ * <p>Polling pauses while the node has no followers, or every write would cost a call for views that nobody reads. The
+ * journal keeps the changes meanwhile, and the next follower's mark catches up with them.
  */
 final class JournalFeed {
     /** The limit for the prefixes in one call, counting each prefix with its JSON overhead. */
@@ -49,7 +52,13 @@ final class JournalFeed {
     private long completeUpTo;
 
     private int failures;
-    private boolean stopped;
+    private State state = State.POLLING;
+
+    private enum State {
+        POLLING,
+        PAUSED,
+        STOPPED
+    }
 
     /** Receives the results of the polls. */
     interface Listener {
@@ -61,6 +70,9 @@ final class JournalFeed {
 
         /** The member has stopped responding. */
         void lost(String node);
+
+        /** Whether any view of this node has a follower. */
+        boolean hasFollowers();
     }
 
     /**
@@ -84,7 +96,14 @@ final class JournalFeed {
     }
 
     void stop() {
-        stopped = true;
+        state = State.STOPPED;
+    }
+
+    private void resume() {
+        if (state == State.PAUSED) {
+            state = State.POLLING;
+            context.scheduler().soon(this::poll);
+        }
     }
 
     /** Whether the polls have delivered all notices up to the given position. */
@@ -92,9 +111,9 @@ final class JournalFeed {
         return upTo == 0 || (journal == ofJournal && completeUpTo >= upTo);
     }
 
-    /** Whether the last poll succeeded, and came from the given journal. */
+    /** Whether the feed is polling, and its last poll succeeded and came from the given journal. */
     boolean isHearing(long ofJournal) {
-        return failures == 0 && journal == ofJournal;
+        return state == State.POLLING && failures == 0 && journal == ofJournal;
     }
 
     private long timeoutMillis() {
@@ -102,7 +121,11 @@ final class JournalFeed {
     }
 
     private void poll() {
-        if (stopped) {
+        if (state == State.STOPPED) {
+            return;
+        }
+        if (!listener.hasFollowers() && waitingMarks.isEmpty()) {
+            state = State.PAUSED;
             return;
         }
         long waitMillis = failures > 0 ? 0 : timeoutMillis() / 2;
@@ -111,7 +134,7 @@ final class JournalFeed {
     }
 
     private void polled(Reply reply) {
-        if (stopped) {
+        if (state == State.STOPPED) {
             return;
         }
         Polled polled = (Polled) reply.answer();
@@ -135,6 +158,7 @@ final class JournalFeed {
     /** Advances the mark after the next poll. */
     void advanceAfterPoll(Mark mark) {
         waitingMarks.add(mark);
+        resume();
     }
 
     private void advanceMarks() {
@@ -146,7 +170,7 @@ final class JournalFeed {
     private void failed() {
         failures = Math.min(failures + 1, FAILURES_UNTIL_LOST);
         context.scheduler().after(RETRY_MILLIS, this::poll);
-        if (failures == FAILURES_UNTIL_LOST && !stopped) {
+        if (failures == FAILURES_UNTIL_LOST && state != State.STOPPED) {
             listener.lost(node);
         }
         advanceMarks();
@@ -159,6 +183,7 @@ final class JournalFeed {
     Future<Renewal> subscribe(KeyFilter filter) {
         Promise<Renewal> answer = Promise.promise();
         subscribing.add(new Subscribing(filter, answer));
+        resume();
         subscribeSoon();
         return answer.future();
     }

@@ -298,6 +298,11 @@ public final class Watches implements Subsystem, TopologyListener {
             forEachSubscription(node, Subscription::reset);
         }
 
+        @Override
+        public boolean hasFollowers() {
+            return !followers.isEmpty();
+        }
+
         private void forEachSubscription(String node, Consumer<Subscription> action) {
             for (View view : feeds.viewsOf(node)) {
                 // An earlier action may have failed a mark, which in turn may have closed a view.

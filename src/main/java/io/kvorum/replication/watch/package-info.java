@@ -97,7 +97,7 @@
  *   <li>A long poll at a node without a view of its key costs one subscription per replica, and one more at each mark.
  *       {@code KeyWatchSchedulesTest} counts 3 in the first second, at 6 nodes and at 48.
  *   <li>Building a view takes a list per member and a read per key. Unused views last a minute, or two seconds for
- *       single keys.
+ *       single keys. They cost no calls while the node has no followers.
  *   <li>At {@code limits.watchBytes}, the node drops unused views, then cached values, then deleted keys. Finally it
  *       ends the largest view, or the youngest if none uses a quarter of the limit.
  *   <li>A follower over 10,000 keys behind gets {@code resync}. The slowest followers are disconnected when unsent

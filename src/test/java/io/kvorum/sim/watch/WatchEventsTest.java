@@ -156,4 +156,34 @@ class WatchEventsTest {
         assertThat(script.cluster().calls("poll", "subscribe")).isEqualTo(polls);
         assertThat(script.node(1).process().coordinator().watches().bytes()).isZero();
     }
+
+    @Test
+    void view_without_followers_costs_no_calls_and_catches_up_for_the_next_follower_without_a_sweep() {
+        script.writeAll(1, "a/deleted", PUT);
+        SimFollower follower = script.follow(1);
+        follower.leave();
+        script.pass(2_000);
+        long polls = script.cluster().calls("poll");
+        long fetches = script.cluster().calls("fetch");
+        long sweeps = script.cluster().calls("sweep");
+
+        script.writeAll(2, "a/key", PUT);
+        script.writeAll(2, "a/key", PUT);
+        assertThat(script.cluster().calls("poll")).isEqualTo(polls);
+        assertThat(script.cluster().calls("fetch")).isEqualTo(fetches);
+
+        script.writeAll(2, "a/deleted", DELETE);
+        assertThat(script.connect(follower, 1)).containsExactly("delete a/deleted", "put a/key=2", "synced");
+        assertThat(script.cluster().calls("sweep")).isEqualTo(sweeps);
+    }
+
+    @Test
+    void next_follower_of_a_view_that_missed_nothing_hears_a_write_at_once() {
+        script.follow(1).leave();
+        script.pass(2_000);
+        SimFollower follower = script.follow(1);
+        script.writeAll(2, "a/key", PUT);
+
+        assertThat(script.changes(follower, 0)).containsExactly("put a/key=1");
+    }
 }
