@@ -40,6 +40,17 @@ final class WatchMutants {
                             "for (Notice notice : polled.notices()) {",
                             "for (Notice notice : node.equals(context.settings().self()) ? polled.notices() : List.<Notice>of()) {")
                     .caughtByTest(SCHEDULES + "write_on_one_replica_is_heard", "the write must miss the serving node"),
+            Mutant.of("unused-view-polls", "A node without followers goes on polling for its views.")
+                    .in("replication/watch/Watches.java", "return !followers.isEmpty();", "return true;")
+                    .caughtByTest(
+                            EVENTS
+                                    + "view_without_followers_costs_no_calls_and_catches_up_for_the_next_follower_without_a_sweep",
+                            "the calls must be counted"),
+            Mutant.of("polls-stay-paused", "A new follower does not resume the polls of an unused view.")
+                    .in("replication/watch/JournalFeed.java", "answer));\n        resume();", "answer));")
+                    .caughtByTest(
+                            EVENTS + "next_follower_of_a_view_that_missed_nothing_hears_a_write_at_once",
+                            "the view must have missed nothing"),
             Mutant.of("key-subscribes-everywhere", "A watch of one key subscribes at all members.")
                     .in(SCOPE, KEY_MEMBERS, "layout.nodes()")
                     .caughtByTest(KEYS + "long_poll_costs_the_same_at_9_nodes_as_at_6", "the calls must be counted"),
