@@ -11,9 +11,8 @@ ENV PATH=/jre/bin \
 
 # An archive of the node's classes, as deploy/class-archive makes one: it fits only this jar in this place and this JVM.
 FROM base AS archive
-# The second start has files to recover.
-RUN ["java", "@/app/jvm.options", "-XX:InitialRAMPercentage=2", "-jar", "/app/kvorum.jar", "server", "--stop-when-ready", "--addr", "127.0.0.1:0", "--data-dir", "/tmp"]
-RUN ["java", "@/app/jvm.options", "-XX:InitialRAMPercentage=2", "-XX:ArchiveClassesAtExit=/app/kvorum.jsa", "-jar", "/app/kvorum.jar", "server", "--stop-when-ready", "--addr", "127.0.0.1:0", "--data-dir", "/tmp"]
+COPY training.options /
+RUN ["java", "@/app/jvm.options", "-Xmx512m", "@/training.options"]
 
 FROM base
 
@@ -39,5 +38,5 @@ EXPOSE 8080
 STOPSIGNAL SIGTERM
 
 # Exec form: the JVM is pid 1 and gets SIGTERM itself.
-ENTRYPOINT ["java", "@/app/jvm.options", "-XX:SharedArchiveFile=/app/kvorum.jsa", "-jar", "/app/kvorum.jar"]
+ENTRYPOINT ["java", "@/app/jvm.options", "@/app/archive.options", "-jar", "/app/kvorum.jar"]
 CMD ["server"]

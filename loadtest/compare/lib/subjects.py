@@ -271,7 +271,8 @@ class Kvorum(Subject):
         jar, archive = self.build()
         command = self.jvm()
         if archive is not None and archive.exists():
-            command += [f"-XX:SharedArchiveFile={archive}"]
+            cache = archive.with_suffix(".aot")
+            command += [f"-XX:AOTCache={cache}" if cache.exists() else f"-XX:SharedArchiveFile={archive}"]
         command += ["-jar", jar, "server", "--id", self.node(index)]
         command += ["--addr", f"127.0.0.1:{self.ports[index]}", "--data-dir", directory, "--set", "wal.fsync=always"]
         if self.nodes > 1:

@@ -45,6 +45,8 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
             "InitialRAMFraction", "InitialRAMPercentage");
 
     private static final String PROPERTY_PREFIX = "-Dkvorum.";
+    private static final String WARM_UP = PROPERTY_PREFIX + "warmUpSeconds";
+    private static final String CLASS_ARCHIVE = PROPERTY_PREFIX + "classArchive";
     private static final String GRANTED = "-D" + MachineMemory.GRANTED;
     private static final String HEAP_PERCENT = "-D" + MachineMemory.HEAP_PERCENT;
 
@@ -108,8 +110,12 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
         if (isUnknown && arguments.contains(SKIP_UNKNOWN)) {
             return Optional.of("this JVM does not know it. Check its spelling, or remove it.");
         }
-        if (name.startsWith(PROPERTY_PREFIX) && !name.equals(GRANTED) && !name.equals(HEAP_PERCENT)) {
-            return Optional.of("the node's only system property is " + GRANTED + ". For settings, use --set.");
+        if (name.startsWith(PROPERTY_PREFIX)
+                && !Set.of(GRANTED, HEAP_PERCENT, WARM_UP, CLASS_ARCHIVE).contains(name)) {
+            return Optional.of("the node has no such system property. For settings, use --set.");
+        }
+        if (name.equals(WARM_UP) && !argument.matches(".*=\\d{1,9}")) {
+            return Optional.of("its value must be a whole number of seconds, such as 0 or 20.");
         }
         if (SUPERSEDED.containsKey(name)) {
             return last(arguments, SUPERSEDED.get(name)).map(other -> other + " takes precedence. Use that flag.");

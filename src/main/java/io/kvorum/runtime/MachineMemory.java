@@ -63,7 +63,7 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
     }
 
     /** The memory of the container or machine, whatever the operator has granted. */
-    static long availableBytes() {
+    public static long availableBytes() {
         return Math.min(CONTAINER_BYTES, KERNEL.installedBytes());
     }
 
@@ -121,7 +121,7 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
         return flag(name).map(flag -> Long.parseLong(flag.getValue())).filter(bytes -> bytes > 0);
     }
 
-    static Optional<VMOption> flag(String name) {
+    public static Optional<VMOption> flag(String name) {
         try {
             return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
                     .map(flags -> flags.getVMOption(name));

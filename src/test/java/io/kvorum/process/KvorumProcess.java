@@ -63,7 +63,7 @@ public final class KvorumProcess implements AutoCloseable {
                 Map.of());
     }
 
-    private static KvorumProcess start(Path directory, List<String> program, Map<String, String> variables) {
+    static KvorumProcess start(Path directory, List<String> program, Map<String, String> variables) {
         List<String> command = new ArrayList<>();
         if (Program.ignoresHangUps()) {
             command.addAll(List.of("env", "--default-signal=HUP"));

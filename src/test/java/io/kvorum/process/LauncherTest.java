@@ -72,18 +72,35 @@ class LauncherTest {
 
     @Test
     void a_server_gets_jvm_options_and_then_the_flags_of_its_operator() throws Exception {
-        environment.put("KVORUM_JAVA_OPTS", "-Xmx4g *");
+        environment.put("KVORUM_JAVA_OPTS", "-Xshare:auto *");
 
         assertThat(run("server", "--data-dir", "my data").lines())
                 .containsExactly(
                         "@" + installation.resolve("jvm.options"),
-                        "-Xmx4g",
+                        "-Xshare:auto",
                         "*",
                         "-jar",
                         installation.resolve("kvorum.jar").toString(),
                         "server",
                         "--data-dir",
                         "my data");
+    }
+
+    @Test
+    void a_server_starts_without_training_and_later_gets_the_archive_that_it_has_made() throws Exception {
+        String wanted = "-Dkvorum.classArchive=";
+        List<String> first = run("server").lines();
+        assertThat(first).noneMatch(line -> line.startsWith(ARCHIVE));
+        assertThat(first.get(1)).startsWith(wanted);
+        Path archive = Files.createFile(Path.of(first.get(1).substring(wanted.length())));
+
+        assertThat(run("server").lines()).contains(ARCHIVE + archive);
+        Path cache = Files.createFile(archive.resolveSibling("kvorum.aot"));
+        assertThat(run("server").lines()).contains("-XX:AOTCache=" + cache).doesNotContain(ARCHIVE + archive);
+
+        Files.writeString(installation.resolve("kvorum.jar"), "an upgrade");
+        assertThat(run("server").lines()).noneMatch(line -> line.contains(archive.toString()));
+        assertThat(directory.resolve("my jdk/trainings")).doesNotExist();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.kvorum.process;
 import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestLoops;
 import java.io.IOException;
@@ -72,6 +73,15 @@ final class LocalNode implements AutoCloseable {
         List<String> all = new ArrayList<>(arguments);
         settings.forEach((path, value) -> all.addAll(List.of("--set", path + "=" + value)));
         process = KvorumProcess.run(directory, all);
+    }
+
+    /** By {@code java -jar} with these flags, and without a class archive. */
+    void startJvm(String... flags) {
+        List<String> program = new ArrayList<>(List.of(flags));
+        program.addAll(List.of("-jar", Java.kvorumJar().toString()));
+        program.addAll(arguments);
+        PATIENT.forEach((path, value) -> program.addAll(List.of("--set", path + "=" + value)));
+        process = KvorumProcess.start(directory, program, Map.of());
     }
 
     void awaitReady() {

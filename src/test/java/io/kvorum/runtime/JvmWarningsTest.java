@@ -44,6 +44,7 @@ class JvmWarningsTest {
             -XMx4g FILE                              | -XMx4g has no effect because this JVM does not know it
             FILE -dpassword=secret                   | -dpassword has no effect
             -Dkvorum.quorum.w=3                      | -Dkvorum.quorum.w has no effect
+            -Dkvorum.warmUpSeconds=5s                | a whole number of seconds
             FILE -Dkvorum.memory=2g                  | exceeds the 1024 MiB
             FILE -Dkvorum.memory=1g -XX:MaxDirectMemorySize=1g | no memory beyond the heap
             FILE -Dkvorum.memory=700m                | leaves too little of the memory limit (700 MiB)
@@ -57,6 +58,7 @@ class JvmWarningsTest {
             strings = {
                 "FILE",
                 "FILE -XX:MaxRAMPercentage=20 -XX:InitialRAMPercentage=2 -Xmn600m",
+                "FILE -Dkvorum.warmUpSeconds=0 -Dkvorum.classArchive=a",
                 "-XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAM=1g -XX:MaxRAM=900m FILE -XX:SharedArchiveFile=a",
                 "-Xmx616m -Dkvorum.memory=1g -Xss512k -Xlog:gc -ea --add-opens=a/b=c -javaagent:a.jar FILE",
                 "-XX:+UseG1GC -XX:CompileCommand=exclude,a::b FILE",

@@ -34,7 +34,8 @@ public final class Java {
 
     /** The same for tests of memory, which depend on the collector. The caller adds its arguments to the list. */
     public static List<String> shortLivedWithDefaultCollector() {
-        List<String> command = new ArrayList<>(List.of(executable(), "-XX:TieredStopAtLevel=1"));
+        List<String> command =
+                new ArrayList<>(List.of(executable(), "-XX:TieredStopAtLevel=1", "-Dkvorum.warmUpSeconds=0"));
         if (HAS_HUGE_PAGES) {
             command.add("-XX:+UseTransparentHugePages");
         }

@@ -5,13 +5,22 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.kvorum.access.Audit;
 import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.config.LogConfig;
 import io.kvorum.config.LogFormat;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.io.BufferedOutputStream;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Sends the log to standard output in the configured format, through a queue so that no event loop blocks on it. */
@@ -20,7 +29,7 @@ public final class Logging {
 
     private Logging() {}
 
-    static void configure(LogConfig config) {
+    public static void configure(LogConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         LogQueue queue = new LogQueue(
@@ -40,6 +49,33 @@ public final class Logging {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(Audit.LOGGER)
                 .setLevel(Level.INFO);
+    }
+
+    /** Drops the lines of all other classes until the result is run. A filter, unlike a level, lets the code that logs warm up. */
+    public static Runnable muteAllBut(Class<?>... heard) {
+        List<String> names = Stream.of(heard).map(Class::getName).toList();
+        AtomicBoolean isMuted = new AtomicBoolean(true);
+        drop(event -> isMuted.get() && !names.contains(event.getLoggerName()));
+        return () -> isMuted.set(false);
+    }
+
+    /** Drops all lines from the event loops and workers of this Vert.x. */
+    static void mute(Vertx vertx) {
+        drop(event -> Context.isOnVertxThread()
+                && Vertx.currentContext() != null
+                && vertx.equals(Vertx.currentContext().owner()));
+    }
+
+    private static void drop(Predicate<ILoggingEvent> unwanted) {
+        Appender<ILoggingEvent> queue = ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME))
+                .iteratorForAppenders()
+                .next();
+        queue.addFilter(new Filter<>() {
+            @Override
+            public FilterReply decide(ILoggingEvent event) {
+                return unwanted.test(event) ? FilterReply.DENY : FilterReply.NEUTRAL;
+            }
+        });
     }
 
     /** Writes out what is queued; nothing can be logged after it. */

@@ -1,5 +1,7 @@
 package io.kvorum.cli.server;
 
+import io.kvorum.cli.warmup.ClassArchiver;
+import io.kvorum.cli.warmup.RestartWarmUp;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.config.Address;
@@ -9,6 +11,7 @@ import io.kvorum.config.ConfigException;
 import io.kvorum.config.HttpConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.LoadedConfig;
+import io.kvorum.config.SocketTransport;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.node.EventLoops;
 import io.kvorum.node.Node;
@@ -28,6 +31,7 @@ import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,6 +135,11 @@ public final class NodeLauncher implements ServerLauncher {
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
+    /** Creates the Vert.x of a node that has a process of its own. */
+    public static Vertx newVertx(SocketTransport wanted, int eventLoops) {
+        return Transports.start(wanted, transport -> newVertx(transport, eventLoops));
+    }
+
     private static Vertx newVertx(Transport transport, int eventLoops) {
         Vertx vertx = Vertx.builder()
                 .withTransport(transport)
@@ -163,9 +172,32 @@ public final class NodeLauncher implements ServerLauncher {
         int eventLoops = Objects.requireNonNullElse(
                 config.node().eventLoops(),
                 EventLoops.suitedTo(Runtime.getRuntime().availableProcessors(), heapBytes));
+        if (!args.stopWhenReady()) {
+            warmUp(config, eventLoops, run);
+        }
+        return run.ended().isDone() ? run.await() : serve(loaded, args, eventLoops, run);
+    }
+
+    private static void warmUp(KvorumConfig config, int eventLoops, NodeRun run) {
+        Supplier<Vertx> scratchVertx = () -> {
+            Vertx vertx = newVertx(config.http().transport(), eventLoops);
+            // After an interrupted warm-up, its nodes may still be stopping while the real one starts.
+            Logging.mute(vertx);
+            return vertx;
+        };
+        Runnable unmute = Logging.muteAllBut(RestartWarmUp.class, NodeRun.class);
+        try {
+            new RestartWarmUp(config, eventLoops, scratchVertx, run.ended()).run();
+        } finally {
+            unmute.run();
+        }
+    }
+
+    private static int serve(LoadedConfig loaded, ServerArgs args, int eventLoops, NodeRun run) {
+        KvorumConfig config = loaded.config();
         Vertx vertx;
         try {
-            vertx = Transports.start(config.http().transport(), transport -> newVertx(transport, eventLoops));
+            vertx = newVertx(config.http().transport(), eventLoops);
         } catch (IllegalStateException e) {
             LOG.error("Node {} did not start: {}", config.node().id(), e.getMessage());
             return Exit.ERROR;
@@ -177,6 +209,7 @@ public final class NodeLauncher implements ServerLauncher {
         Node.start(vertx, config, args.salvage(), eventLoops, NodeTimers.DEFAULT, file)
                 .onSuccess(node -> {
                     run.started(node);
+                    ClassArchiver.updateInBackground(vertx);
                     LOG.info(
                             "Node {} is ready at {}://{}, members: {}",
                             config.node().id(),
@@ -204,7 +237,7 @@ public final class NodeLauncher implements ServerLauncher {
         return status;
     }
 
-    /** Checks readiness over HTTP, as a client would. This also loads a request's classes, so that a class archive includes them. */
+    /** Checks readiness over HTTP, as a client would. */
     private static Future<?> askOnce(Vertx vertx, String host, int port) {
         Address address = new Address(Address.isWildcard(host) ? Address.LOOPBACK : host, port);
         RawClient client = RawClient.http(vertx, KvClientOptions.of(address.toString()));

@@ -1,0 +1,134 @@
+package io.kvorum.cli.warmup;
+
+import io.kvorum.cluster.Member;
+import io.kvorum.cluster.Topology;
+import io.kvorum.config.KvorumConfig;
+import io.kvorum.node.state.StateFile;
+import io.kvorum.port.Clock;
+import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.runtime.FileDisk;
+import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.NodeDirectory;
+import io.kvorum.runtime.SystemClock;
+import io.kvorum.runtime.VertxShutdown;
+import io.kvorum.version.MalformedRecordException;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warms up the JVM of a restarted member before its node opens its port. Until then, clients and peers find the port closed and turn
+ * to other nodes at once. A cold node would instead take their calls, and keep them waiting for seconds.
+ *
+ * <p>That prolongs the node's absence, so it is done only while the cluster can do without the node. No failure here stops the start.
+ */
+public final class RestartWarmUp {
+    private static final Logger LOG = LoggerFactory.getLogger(RestartWarmUp.class);
+    private static final String LIMIT = "kvorum.warmUpSeconds";
+    private static final String DIRECTORY = "warm-up.tmp";
+    private static final int ROUNDS = 100;
+
+    private static final long LIMIT_SECONDS = Long.getLong(LIMIT, 20);
+    private static final long MIN_HEAP_BYTES = 160L << 20;
+    private static final long MIN_DISK_BYTES = 256L << 20;
+
+    private final KvorumConfig config;
+    private final int eventLoops;
+    private final Supplier<Vertx> newVertx;
+    private final CompletableFuture<?> cancelled;
+
+    /**
+     * Prepares the warm-up.
+     *
+     * @param newVertx creates a Vert.x like that of the real node
+     * @param cancelled completes when the process is told to stop
+     */
+    public RestartWarmUp(
+            KvorumConfig config, int eventLoops, Supplier<Vertx> newVertx, CompletableFuture<?> cancelled) {
+        this.config = config;
+        // A second loop runs the code of all further ones.
+        this.eventLoops = Math.min(eventLoops, 2);
+        this.newVertx = newVertx;
+        this.cancelled = cancelled;
+    }
+
+    /** Blocks until the node should start. */
+    public void run() {
+        Path directory = NodeDirectory.find(
+                config.node().dataDir(), config.node().id(), Path.of(""), Path.of(System.getProperty("user.home")));
+        Path memberList = directory.resolve(StateFile.TOPOLOGY.name());
+        if (LIMIT_SECONDS <= 0 || MachineMemory.heapBytes() < MIN_HEAP_BYTES || !Files.exists(memberList)) {
+            return;
+        }
+        try (FileDisk disk = FileDisk.open(directory);
+                ScratchDirectory scratch = ScratchDirectory.create(directory.resolve(DIRECTORY))) {
+            Topology topology = StateFile.TOPOLOGY.decoder().decode(Files.readAllBytes(memberList));
+            if (toleratesAbsence(topology, config.quorum().spec()) && disk.usableBytes() >= MIN_DISK_BYTES) {
+                warmUp(
+                        scratch,
+                        topology.members().stream()
+                                .filter(member ->
+                                        !member.id().equals(config.node().id()))
+                                .toList());
+            }
+        } catch (CompletionException ended) {
+            LOG.info(
+                    "Ending the warm-up early: {}",
+                    ended.getCause() instanceof TimeoutException
+                            ? "it has taken " + LIMIT_SECONDS + " s"
+                            : ended.getCause().getMessage());
+        } catch (IOException | MalformedRecordException | RuntimeException e) {
+            // The node's own start meets the same obstacle, and explains it.
+            LOG.debug("The warm-up failed", e);
+        }
+    }
+
+    /** Whether every kind of call still has its quorum while one member is away. */
+    static boolean toleratesAbsence(Topology topology, QuorumSpec configured) {
+        QuorumSpec quorum = topology.layout().quorumOr(configured);
+        int remaining = Math.min(quorum.n(), topology.members().size()) - 1;
+        return remaining >= Math.max(quorum.majority(), Math.max(quorum.w(), quorum.r()));
+    }
+
+    private void warmUp(ScratchDirectory scratch, List<Member> peers) throws IOException {
+        Clock clock = new SystemClock();
+        long began = clock.nanoTime();
+        LOG.info("Warming up before opening the port, for at most {} s. -D{}=0 skips this", LIMIT_SECONDS, LIMIT);
+        Vertx vertx = newVertx.get();
+        try {
+            PeerProbes probes = new PeerProbes(vertx, peers);
+            await(probes.allUsable());
+            WarmUpRun run = new WarmUpRun(vertx, scratch, config.storage().engine(), eventLoops);
+            await(
+                    probes.watch(),
+                    run.run(ROUNDS, Duration.ofSeconds(LIMIT_SECONDS).dividedBy(2)));
+        } finally {
+            VertxShutdown.close(vertx);
+        }
+        if (!cancelled.isDone()) {
+            LOG.info("Warmed up in {} ms", TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - began));
+        }
+    }
+
+    /** Waits for the first of these to end. */
+    private void await(Future<?>... futures) {
+        CompletableFuture.anyOf(
+                        Stream.concat(Stream.of(cancelled), Stream.of(futures).map(future -> future.toCompletionStage()
+                                        .toCompletableFuture()))
+                                .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+}

@@ -1,0 +1,117 @@
+package io.kvorum.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.testing.Java;
+import io.kvorum.testing.NeedsPosix;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code deploy/class-archive} makes on the newest JDK of this machine. {@code ImageIT} has that of the JDK that builds. */
+@NeedsPosix
+@Tag("long")
+@Tag("deploy")
+class ClassArchiveIT {
+    private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
+    private static final String ARCHIVED = "io.kvorum.node.Node source: shared objects file";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void a_node_uses_its_archive_and_starts_without_one_that_is_stale_damaged_or_missing() throws Exception {
+        Path home = newestJdk();
+        Path jar = Files.copy(Java.kvorumJar(), directory.resolve("kvorum.jar"));
+        Path archive = directory.resolve("kvorum.jsa");
+        String[] make = {
+            "env",
+            "CLUSTER_JAVA=" + home.resolve("bin/java"),
+            "KVORUM_HTTP_PORT=ignored",
+            "deploy/class-archive",
+            jar.toString()
+        };
+        run(make);
+        FileTime made = Files.getLastModifiedTime(archive);
+        run(make);
+        assertThat(Files.getLastModifiedTime(archive)).isEqualTo(made);
+        String[] start = {
+            home.resolve("bin/java").toString(),
+            "@deploy/jvm.options",
+            "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
+            "-Xlog:class+load",
+            version(home) >= 25
+                    ? "-XX:AOTCache=" + directory.resolve("kvorum.aot")
+                    : "-XX:SharedArchiveFile=" + archive,
+            "-jar",
+            jar.toString(),
+            "server",
+            "--stop-when-ready",
+            "--addr=:0",
+            "--data-dir=" + directory.resolve("data")
+        };
+        assertThat(run(start)).contains(ARCHIVED);
+
+        byte[] whole = Files.readAllBytes(archive);
+        byte[] damaged = whole.clone();
+        Arrays.fill(damaged, whole.length / 4, whole.length / 2, (byte) 7);
+        for (byte[] bytes : List.of(damaged, Arrays.copyOf(whole, whole.length / 2))) {
+            Files.delete(archive);
+            Files.write(archive, bytes);
+            assertThat(run(start)).doesNotContain(ARCHIVED);
+        }
+        Files.write(archive, whole);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(made.toMillis() + 60_000));
+        assertThat(run(start)).doesNotContain(ARCHIVED);
+        Files.delete(archive);
+        assertThat(run(start)).doesNotContain(ARCHIVED);
+    }
+
+    /** The output of a command that must succeed, without the lines of other classes. */
+    private String run(String... command) throws IOException, InterruptedException {
+        Path log = directory.resolve("output");
+        Process process = Java.withoutUserOptions(new ProcessBuilder(command))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroy();
+        }
+        String output = Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
+                .filter(line -> line.contains(ARCHIVED) || !line.contains(" source: "))
+                .collect(Collectors.joining("\n"));
+        assertThat(process.exitValue()).as(output).isZero();
+        return output;
+    }
+
+    private static Path newestJdk() throws IOException {
+        try (Stream<Path> homes = Files.list(Java.home().getParent())) {
+            return homes.max(Comparator.comparingInt(ClassArchiveIT::version)).orElseThrow();
+        }
+    }
+
+    private static int version(Path home) {
+        try {
+            Matcher found = VERSION.matcher(Files.readString(home.resolve("release")));
+            return found.find() ? Integer.parseInt(found.group(1)) : 0;
+        } catch (IOException noJdk) {
+            return 0;
+        }
+    }
+}

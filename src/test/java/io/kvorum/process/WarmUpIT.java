@@ -1,0 +1,105 @@
+package io.kvorum.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvorum.testing.ClassArchive;
+import io.kvorum.testing.NodeApi;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restarted member meets its first calls with warm code, and its warm-up leaves no trace. */
+@Tag("long")
+class WarmUpIT {
+    private static final String NO_HURRY = "-Dkvorum.warmUpSeconds=300";
+    private static final String SMALLEST_HEAP = "-Xmx160m";
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    @TempDir
+    private Path directory;
+
+    private List<LocalNode> nodes;
+    private LocalNode restarted;
+    private Path scratch;
+
+    @BeforeEach
+    void startThreeAndStopOne() {
+        nodes = LocalNode.three(directory);
+        restarted = nodes.get(2);
+        restarted.keepRecordsOnDisk();
+        scratch = directory.resolve("kv-data/node3/warm-up.tmp");
+        LocalNode.startAll(nodes);
+        assertThat(restarted.api().put("mine", "kept", "?w=3").status()).isEqualTo(200);
+        restarted.process().terminate();
+        restarted.process().awaitExit();
+        await().atMost(PATIENCE).until(() -> nodes.stream()
+                .limit(2)
+                .allMatch(node -> node.api().ask("/health/usable").status() == 200));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(LocalNode::close);
+    }
+
+    @Test
+    void an_idle_node_is_warm_for_every_kind_of_call_and_shows_nothing_of_it() throws IOException {
+        Files.writeString(
+                Files.createDirectories(scratch.resolve("warm-up-1")).resolve("snapshot.json"), "left by a kill");
+        restarted.startJvm(NO_HURRY, SMALLEST_HEAP, "-Xlog:class+load:file=classes.log");
+        NodeApi api = restarted.api();
+        await().atMost(PATIENCE).until(() -> api.ask("/health/serving").status() == 200);
+
+        assertThat(restarted.process().output()).contains("Warmed up in").doesNotContain("warm-up-", "/kv/");
+        assertThat(scratch).doesNotExist();
+        assertThat(api.ask("/metrics").text())
+                .contains("\nkvorum_keys 1.0")
+                .doesNotContain("warm-up")
+                .doesNotContainPattern("kvorum_quorum_requests_total\\S* [1-9]");
+        List<String> before = ownClasses();
+        assertThat(api.get("mine").value()).isEqualTo("kept");
+        assertThat(api.put("mine", "changed").status()).isEqualTo(200);
+        assertThat(api.call("PATCH", "/kv/count?add=1", null, PATIENCE).status())
+                .isEqualTo(200);
+        assertThat(api.get("count", "?r=linearizable").status()).isEqualTo(200);
+        assertThat(api.ask("/kv").body().findValuesAsText("key")).containsExactly("count", "mine");
+        // A cold node loads hundreds for these calls.
+        assertThat(ownClasses().stream().skip(before.size())).hasSizeLessThan(60);
+    }
+
+    @Test
+    void a_signal_or_the_loss_of_a_peer_ends_the_warm_up() {
+        restarted.startJvm(NO_HURRY, ClassArchive.flag());
+        await().atMost(PATIENCE).until(() -> Files.exists(scratch.resolve("warm-up-1")));
+        restarted.process().terminate();
+        assertThat(restarted.process().awaitExit()).isZero();
+
+        restarted.startJvm(NO_HURRY, ClassArchive.flag());
+        await().atMost(PATIENCE)
+                .until(() -> restarted.process().output().contains("Warming up")
+                        && Files.exists(scratch.resolve("warm-up-1")));
+        restarted.process().signal("STOP");
+        nodes.get(0).process().kill();
+        restarted.process().signal("CONT");
+        await().atMost(PATIENCE)
+                .until(() -> restarted.api().ask("/health/serving").status() == 200);
+        assertThat(restarted.process().output())
+                .contains("so the cluster may need this node")
+                .doesNotContain("Warmed up in");
+        assertThat(restarted.api().get("mine").value()).isEqualTo("kept");
+    }
+
+    private List<String> ownClasses() throws IOException {
+        return Files.readAllLines(directory.resolve("classes.log")).stream()
+                .filter(line -> line.contains("] io.kvorum."))
+                .toList();
+    }
+}
