@@ -5,6 +5,7 @@ import io.kvorum.ring.Ring;
 
 /**
  * The entry point of a subpackage. A subsystem wires up its own parts, and passes these life cycle calls on to them.
+ * Its background work stops when the scope of its {@link BackgroundContext} closes.
  */
 public interface Subsystem {
     /** Resumes work that the last shutdown interrupted. Called once, before this node responds to any request. */
@@ -12,7 +13,4 @@ public interface Subsystem {
 
     /** Called twice a second. Work that has timers of its own needs no tick. */
     default void tick() {}
-
-    /** Stops the subsystem from starting new work. */
-    default void stop() {}
 }

@@ -133,7 +133,7 @@ public final class CoordinatorService {
 
         digests = new ClusterDigests(settings, members, storage, peers(), others);
         RangeTransfer.Ports pulls = transferPorts(starting, backoff, listeners);
-        transfer = new RangeTransfer(settings, starting.quorum(), starting.settled(), view.readGate(), pulls);
+        transfer = new RangeTransfer(context, starting.quorum(), starting.settled(), view.readGate(), pulls);
         ClusterVoters voters = new ClusterVoters(members, storage, peers(), others, config.limits());
         ClusterMoves movePorts =
                 new ClusterMoves(config, starting.topology(), ports.bus(), peers(), () -> paxos().voters()
@@ -236,15 +236,13 @@ public final class CoordinatorService {
                 source -> oldFiles.statuses().inheritHorizon(source),
                 source -> oldFiles.statuses().hasNeverRun(source),
                 storage::renewActor,
-                scheduler,
                 backoff,
                 listeners.transfer(),
                 digests::transferredFrom,
                 new CopyPositionsFile(
                         starting.copyPositions(),
                         positions -> storage.save(StateFile.COPY_POSITIONS, positions),
-                        scheduler),
-                tasks);
+                        scheduler));
     }
 
     /**
@@ -265,7 +263,7 @@ public final class CoordinatorService {
     /** Stops the subsystems from starting new work. */
     public void stop() {
         context.scope().close();
-        subsystems.forEach(Subsystem::stop);
+        watches().stop();
     }
 
     /** Handles a client's read or write. */

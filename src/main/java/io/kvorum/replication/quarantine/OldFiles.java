@@ -83,7 +83,7 @@ public final class OldFiles implements Subsystem {
         this.settings = context.settings();
         this.ports = context.ports();
         this.host = host;
-        statuses = new PurgeStatuses(settings, ports, host);
+        statuses = new PurgeStatuses(context, host);
         conditions = new PurgeConditions(settings.self(), host, statuses);
         advance = new IncarnationAdvance(context, host, statuses);
         quarantine = new Quarantine(context, host, statuses, conditions);
@@ -94,11 +94,6 @@ public final class OldFiles implements Subsystem {
         advance.start();
         statuses.start();
         quarantine.start();
-    }
-
-    @Override
-    public void stop() {
-        statuses.stop();
     }
 
     /** Serves {@link Nodes#received}. Fails while this node's files may be old. */

@@ -5,10 +5,11 @@ import io.kvorum.cluster.Member;
 import io.kvorum.cluster.MemberEntry;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
-import io.kvorum.port.Scheduler;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.members.IncarnationMonitor;
 import io.kvorum.replication.quarantine.PurgeStatus.State;
 import io.kvorum.replication.trust.Duty;
@@ -29,24 +30,21 @@ public final class PurgeStatuses {
     private final ReplicationSettings settings;
     private final ReplicationPorts ports;
     private final OldFiles.Host host;
-    private Scheduler.Cancellable next = () -> {};
+    private final Scope scope;
     private int turn;
 
-    PurgeStatuses(ReplicationSettings settings, ReplicationPorts ports, OldFiles.Host host) {
-        this.settings = settings;
-        this.ports = ports;
+    PurgeStatuses(BackgroundContext context, OldFiles.Host host) {
+        this.settings = context.settings();
+        this.ports = context.ports();
+        this.scope = context.scope();
         this.host = host;
     }
 
     /** Schedules the next exchange of cleanup reports. Callers outside this class call it once. */
     void start() {
         if (settings.retention().isLimited()) {
-            next = ports.scheduler().after(GOSSIP_MILLIS, this::gossip);
+            scope.after(GOSSIP_MILLIS, this::gossip);
         }
-    }
-
-    void stop() {
-        next.cancel();
     }
 
     /**

@@ -49,15 +49,21 @@ final class DifferencePull {
     /** The ranges that the source has sent completely during this attempt, which need no comparison. */
     private KeyRanges copiedWhole = KeyRanges.NONE;
 
-    /** @param whenReceived told the number of records in each page that has reached the disk */
+    /**
+     * Prepares the attempt.
+     *
+     * @param scope must close when the attempt ends, which gives up the claim or the turn that it still holds
+     * @param whenReceived told the number of records in each page that has reached the disk
+     */
     DifferencePull(
+            Scope scope,
             Member source,
             boolean hasLeft,
             TransferRun.Wanted wanted,
             TransferOffer offer,
             RangeTransfer.Ports ports,
             IntConsumer whenReceived) {
-        this.scope = new Scope(ports.scheduler());
+        this.scope = scope;
         this.source = source;
         this.hasLeft = hasLeft;
         this.wanted = wanted;
@@ -69,7 +75,7 @@ final class DifferencePull {
     }
 
     /** Yields an empty last page with the source's state, once all its records are on this node's disk. */
-    Future<TransferPage> start() {
+    Future<TransferPage> run() {
         if (offer.state() == TransferPage.State.WHOLE) {
             copyOrWait();
         } else {
@@ -84,16 +90,6 @@ final class DifferencePull {
 
     private Future<TransferPage> askForOffer() {
         return ports.source().next(source, wanted.request().with(TransferScan.OFFER), null);
-    }
-
-    /** Stops sending requests. The future of {@link #start} may then never complete. */
-    void stop() {
-        scope.close();
-    }
-
-    private void fail(Throwable failure) {
-        scope.close();
-        compared.tryFail(failure);
     }
 
     private void copyOrWait() {
@@ -130,7 +126,7 @@ final class DifferencePull {
         Future<Void> copied =
                 new BucketScans(scope, digests).countOwn(copy.sample()).compose(present -> copy(claim, copy, present));
         claimed.onClose(() -> progress.release(claim.ranges(), !copied.succeeded()));
-        copied.onComplete(done -> afterCopy(claimed), this::fail);
+        copied.onComplete(done -> afterCopy(claimed), compared::tryFail);
     }
 
     private Future<Void> copy(CopyPositions.Position claim, BulkCopy copy, long present) {
@@ -175,7 +171,7 @@ final class DifferencePull {
                     progress.compared(source.id(), search.searched());
                     return turn.guard(progress.advanced(source.id(), 0));
                 })
-                .onComplete(allowed -> continueWith(search, turn), this::fail);
+                .onComplete(allowed -> continueWith(search, turn), compared::tryFail);
     }
 
     private Future<Void> fetchDiffering(KeyRanges differing) {

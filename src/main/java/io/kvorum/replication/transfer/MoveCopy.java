@@ -5,8 +5,10 @@ import io.kvorum.cluster.Move;
 import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Ring;
@@ -24,6 +26,7 @@ import java.util.function.Predicate;
  * move. Later writes reach a quorum of the next replicas anyway.
  */
 public final class MoveCopy {
+    private final BackgroundContext context;
     private final String self;
     private final Move move;
     private final RangeTransfer.Ports ports;
@@ -42,11 +45,13 @@ public final class MoveCopy {
 
     /** The transfer of some key ranges from one source. */
     public static final class Pull {
+        private final Scope scope;
         private final Member source;
         private final KeyRanges ranges;
         private final TransferRun run;
 
-        private Pull(Member source, KeyRanges ranges, TransferRun run) {
+        private Pull(Scope scope, Member source, KeyRanges ranges, TransferRun run) {
+            this.scope = scope;
             this.source = source;
             this.ranges = ranges;
             this.run = run;
@@ -69,8 +74,13 @@ public final class MoveCopy {
      * @param whenChanged called when {@link #state} may have changed
      */
     public MoveCopy(
-            String self, Move move, RangeTransfer.Ports ports, Function<String, Member> member, Runnable whenChanged) {
-        this.self = self;
+            BackgroundContext context,
+            Move move,
+            RangeTransfer.Ports ports,
+            Function<String, Member> member,
+            Runnable whenChanged) {
+        this.context = context;
+        this.self = context.settings().self();
         this.move = move;
         this.member = member;
         this.whenChanged = whenChanged;
@@ -95,7 +105,7 @@ public final class MoveCopy {
         }
         absent = topology.layout().absent();
         Predicate<Pull> isFromAbsent = pull -> absent.contains(pull.source.id());
-        pulls.stream().filter(isFromAbsent).forEach(pull -> pull.run.stop());
+        pulls.stream().filter(isFromAbsent).forEach(pull -> pull.scope.close());
         pulls.removeIf(isFromAbsent);
 
         KeyRanges more = wanted(layout).minus(wanted);
@@ -111,7 +121,8 @@ public final class MoveCopy {
             KeyRanges held = layout.ring().rangesOf(source.id()).within(more);
             if (!held.isEmpty() && !source.id().equals(self) && !absent.contains(source.id())) {
                 TransferRun.Sources one = new TransferRun.Sources(records, List.of(source), 1);
-                added.add(new Pull(source, held, new TransferRun(one, ports, member, this::pullEnded)));
+                Scope scope = context.scope().child();
+                added.add(new Pull(scope, source, held, new TransferRun(scope, one, ports, member, this::pullEnded)));
             }
         }
         pulls.addAll(added);
@@ -122,7 +133,7 @@ public final class MoveCopy {
 
     private void beginTask(Ring ring) {
         if (progress == null) {
-            progress = new TransferProgress(TaskKind.MOVE, ring::rangesOf, ports);
+            progress = new TransferProgress(context, TaskKind.MOVE, ring::rangesOf, ports);
         }
     }
 
@@ -152,13 +163,6 @@ public final class MoveCopy {
         return present.n() == next.n() && present.w() == next.w()
                 ? ring.rangesOf(self).minus(layout.ring().rangesOf(self).minus(ofAbsent))
                 : ring.rangesOf(self);
-    }
-
-    public void stop() {
-        pulls.forEach(pull -> pull.run.stop());
-        if (progress != null) {
-            progress.abandon();
-        }
     }
 
     public Move move() {

@@ -7,13 +7,14 @@ import io.kvorum.cluster.Move;
 import io.kvorum.cluster.Topology;
 import io.kvorum.port.Scheduler;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.Subsystem;
 import io.kvorum.replication.TopologyListener;
 import io.kvorum.replication.TopologyStore;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
-import io.kvorum.replication.task.Tasks;
 import io.kvorum.ring.KeyRanges;
 import io.kvorum.ring.Placement;
 import io.kvorum.ring.Ring;
@@ -31,6 +32,7 @@ import java.util.function.Predicate;
  * keeps the node from serving reads of those ranges meanwhile. Used on the coordinator's event loop.
  */
 public final class RangeTransfer implements Subsystem, TopologyListener {
+    private final BackgroundContext context;
     private final ReplicationSettings settings;
     private final QuorumSpec configured;
     private final ReadGate readGate;
@@ -47,6 +49,8 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     private Topology current;
     private Ring currentRing;
     private TransferRun run;
+    /** The lifetime of {@link #run} and of its task. */
+    private Scope running;
     /** The progress of the latest run. */
     private TransferProgress progress;
     /** The placement under which the run's ranges are this node's. */
@@ -76,12 +80,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             Function<Member, Future<Void>> inheritHorizon,
             Function<String, Future<Boolean>> hasNeverRun,
             Runnable renewActor,
-            Scheduler scheduler,
             Backoff backoff,
             TransferListener listener,
             Function<Member, Differences.Ports> digests,
-            CopyPositionsFile positions,
-            Tasks tasks) {
+            CopyPositionsFile positions) {
         Ports withMerge(Function<List<Record>, Future<Void>> other) {
             return new Ports(
                     store,
@@ -90,12 +92,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
                     inheritHorizon,
                     hasNeverRun,
                     renewActor,
-                    scheduler,
                     backoff,
                     listener,
                     digests,
-                    positions,
-                    tasks);
+                    positions);
         }
     }
 
@@ -106,8 +106,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * @param settled the settled topology, as stored on disk
      */
     public RangeTransfer(
-            ReplicationSettings settings, QuorumSpec configured, Topology settled, ReadGate readGate, Ports ports) {
-        this.settings = settings;
+            BackgroundContext context, QuorumSpec configured, Topology settled, ReadGate readGate, Ports ports) {
+        this.context = context;
+        this.settings = context.settings();
+        this.running = context.scope().child();
         this.configured = configured;
         this.settled = settled;
         this.saved = settled;
@@ -143,8 +145,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
      * the loss.
      */
     public void lost() {
-        stop();
-        run = null;
+        endRun();
         settled = settled.without(settings.self());
         saved = settled;
         changed(current, currentRing, currentRing);
@@ -229,14 +230,6 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     }
 
     @Override
-    public void stop() {
-        if (run != null) {
-            run.stop();
-            progress.abandon();
-        }
-    }
-
-    @Override
     public void changed(Topology after, Ring before, Ring now) {
         Move underWay = current.layout().next();
         current = after;
@@ -286,8 +279,10 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         if (last.equals(underWayOrNull) && !last.leaving().isEmpty()) {
             readGate.trustLeavers(true);
             endOfTrust.cancel();
-            endOfTrust =
-                    ports.scheduler().after(settings.retention().underWayMillis(), () -> readGate.trustLeavers(false));
+            // Outside the scope, because the trust must also end on a node that is stopping.
+            endOfTrust = context.ports()
+                    .scheduler()
+                    .after(settings.retention().underWayMillis(), () -> readGate.trustLeavers(false));
         }
         if (!now.rangesOf(settings.self())
                 .minus(settledPlacement().rangesOf(settings.self(), settled.ringMembers()))
@@ -317,7 +312,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
     }
 
     private void endRun() {
-        stop();
+        running = running.renew();
         run = null;
     }
 
@@ -361,7 +356,7 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
             return;
         }
         if (!wanted.isEmpty()) {
-            stop();
+            running = running.renew();
             closeGate(placement.ring(after.epoch(), holdings.held()), gained, hasLost ? ReadGate.NEVER : base.epoch());
             // This node may have held and removed these keys before. Under the same actor, its next write would replace
             // its own earlier writes, which other nodes still have.
@@ -424,11 +419,12 @@ public final class RangeTransfer implements Subsystem, TopologyListener {
         boolean avoidsDeparted = hasLost
                 && settings.retention().isLimited()
                 && currentRing.placement().n() > 1;
-        progress = new TransferProgress(hasLost ? TaskKind.REBUILD : TaskKind.TRANSFER, holders::rangesOf, ports);
+        progress = new TransferProgress(
+                context.in(running), hasLost ? TaskKind.REBUILD : TaskKind.TRANSFER, holders::rangesOf, ports);
         progress.want(wanted, KeyRanges.NONE);
         TransferRun.Wanted all = new TransferRun.Wanted(request, wanted, progress);
         TransferRun.Sources successors = w() > 1 || avoidsDeparted ? successors(all, sources) : null;
-        run = new TransferRun(all, sources, needed, successors, suffices, ports, this::member, this::received);
+        run = new TransferRun(running, all, sources, needed, successors, suffices, ports, this::member, this::received);
         runPlacement = currentRing.placement();
         if (avoidsDeparted && successors != null) {
             run.deferDeparted();

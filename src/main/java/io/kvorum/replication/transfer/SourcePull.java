@@ -38,9 +38,6 @@ final class SourcePull {
     private int firstPages;
     private int offers;
 
-    /** The latest attempt to follow an offer; null if the source has made none. */
-    private DifferencePull differences;
-
     /** The last offer whose records have all arrived; null if there is none. */
     private TransferOffer fulfilled;
 
@@ -114,17 +111,11 @@ final class SourcePull {
     /**
      * Fetches what this node lacks of the offered records, and yields an empty last page.
      *
-     * @param attempt creates the attempt, given a listener for the number of records in each batch
+     * @param attempt runs the attempt, given a listener for the number of records in each batch
      */
-    Future<TransferPage> follow(TransferOffer offer, Function<IntConsumer, DifferencePull> attempt) {
+    Future<TransferPage> follow(TransferOffer offer, Function<IntConsumer, Future<TransferPage>> attempt) {
         int earlierAttempts = offers++;
-        differences = attempt.apply(count -> failures = count > 0 ? earlierAttempts : failures);
-        return differences.start().onSuccess(last -> fulfilled = offer);
-    }
-
-    void stop() {
-        if (differences != null) {
-            differences.stop();
-        }
+        return attempt.apply(count -> failures = count > 0 ? earlierAttempts : failures)
+                .onSuccess(last -> fulfilled = offer);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.replication.transfer;
 
 import io.kvorum.cluster.CopyPositions;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.task.Task;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.ring.KeyRanges;
@@ -44,14 +45,16 @@ final class TransferProgress {
     private boolean hasEnded;
 
     /**
-     * Begins the task.
+     * Begins the task. If the scope closes first, the task ends, and the positions stay for a later transfer.
      *
      * @param heldBy gives the ranges that a source probably holds. A wrong answer only makes the transfer slower
      */
-    TransferProgress(TaskKind kind, Function<String, KeyRanges> heldBy, RangeTransfer.Ports ports) {
+    TransferProgress(
+            BackgroundContext context, TaskKind kind, Function<String, KeyRanges> heldBy, RangeTransfer.Ports ports) {
         this.heldBy = heldBy;
         this.positions = ports.positions();
-        this.task = ports.tasks().begin(kind);
+        this.task = context.tasks().begin(kind);
+        context.scope().onClose(task::end);
     }
 
     /**
@@ -191,11 +194,6 @@ final class TransferProgress {
         }
         return FIRST_SOURCES * Math.min(1, first / wanted.share())
                 + (1 - FIRST_SOURCES) * delivered.size() / Math.max(1, sources.size());
-    }
-
-    /** Ends the task, and keeps the positions for a later transfer. */
-    void abandon() {
-        task.end();
     }
 
     /** Ends the task, because all ranges have arrived. Sources that were not needed may still be compared. */

@@ -3,6 +3,7 @@ package io.kvorum.replication.transfer;
 import io.kvorum.cluster.Member;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.replication.ReplicaFailures;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.transfer.SourcePull.State;
 import io.kvorum.ring.KeyRanges;
 import io.vertx.core.Future;
@@ -30,6 +31,7 @@ final class TransferRun {
      */
     private static final int GIVE_UP_ATTEMPTS = 60;
 
+    private final Scope scope;
     private final Wanted wanted;
     private final Map<String, SourcePull> pulls = new TreeMap<>();
     private final RangeTransfer.Ports ports;
@@ -53,7 +55,6 @@ final class TransferRun {
     private boolean sufficed;
     private boolean missesSource;
     private boolean received;
-    private boolean stopped;
 
     /**
      * The records that a run asks for.
@@ -83,6 +84,7 @@ final class TransferRun {
      * @param whenReceived called once, when enough sources have delivered
      */
     TransferRun(
+            Scope scope,
             Wanted wanted,
             List<Member> sources,
             int needed,
@@ -91,6 +93,7 @@ final class TransferRun {
             RangeTransfer.Ports ports,
             Function<String, Member> member,
             Runnable whenReceived) {
+        this.scope = scope;
         this.wanted = wanted;
         this.needed = needed;
         this.successors = successors;
@@ -103,7 +106,13 @@ final class TransferRun {
     }
 
     /** Creates a run in which a source counts only if it holds all its ranges. */
-    TransferRun(Sources sources, RangeTransfer.Ports ports, Function<String, Member> member, Runnable whenReceived) {
+    TransferRun(
+            Scope scope,
+            Sources sources,
+            RangeTransfer.Ports ports,
+            Function<String, Member> member,
+            Runnable whenReceived) {
+        this.scope = scope;
         this.wanted = sources.wanted();
         this.needed = sources.needed();
         this.successors = null;
@@ -178,29 +187,17 @@ final class TransferRun {
         }
     }
 
-    void stop() {
-        stopped = true;
-        // Stopping one pull gives its turn to the next, which may already have sent a request when it is stopped too.
-        List.copyOf(pulls.values()).forEach(SourcePull::stop);
-        if (instead != null) {
-            instead.stop();
-        }
-    }
-
     private void next(SourcePull pull) {
-        if (stopped) {
+        if (!scope.isOpen()) {
             return;
         }
         Member current = member.apply(pull.node());
         Member source = current == null ? pull.lastKnown() : current;
-        ports.source()
-                .next(source, pull.cursor() == null ? request().with(TransferScan.OFFER) : request(), pull.cursor())
-                .compose(page -> stopped || page.offer() == null
-                        ? Future.succeededFuture(page)
-                        : follow(pull, source, page.offer()))
-                .compose(page -> stopped
-                        ? Future.succeededFuture(page)
-                        : take(source, page).map(page))
+        TransferRequest request = pull.cursor() == null ? request().with(TransferScan.OFFER) : request();
+        scope.guard(ports.source().next(source, request, pull.cursor()))
+                .compose(page ->
+                        page.offer() == null ? Future.succeededFuture(page) : follow(pull, source, page.offer()))
+                .compose(page -> scope.guard(take(source, page)).map(page))
                 .onComplete(page -> merged(pull, page), failure -> failed(pull, failure));
     }
 
@@ -213,7 +210,9 @@ final class TransferRun {
         boolean hasLeft = member.apply(source.id()) == null;
         return pull.follow(
                 offer,
-                onBatch -> new DifferencePull(source, hasLeft, wanted, offer, ports, onBatch.andThen(this::count)));
+                onBatch -> scope.inChild(attempt -> new DifferencePull(
+                                attempt, source, hasLeft, wanted, offer, ports, onBatch.andThen(this::count))
+                        .run()));
     }
 
     private void count(int merged) {
@@ -233,9 +232,7 @@ final class TransferRun {
     }
 
     private void merged(SourcePull pull, TransferPage page) {
-        if (stopped) {
-            return;
-        }
+
         count(page.records().size());
         pull.merged(page);
         if (page.cursor() != null) {
@@ -265,9 +262,7 @@ final class TransferRun {
     }
 
     private void failed(SourcePull pull, Throwable failure) {
-        if (stopped) {
-            return;
-        }
+
         String node = pull.node();
         if (!TransferCursors.isRepeatable(pull.cursor()) || ReplicaFailures.is(failure, FailureCode.INVALID_REQUEST)) {
             pull.startOver();
@@ -282,14 +277,14 @@ final class TransferRun {
         }
         long delay = ports.backoff().delayMillis(pull.failures());
         ports.listener().sourceFailed(node, failure, delay);
-        ports.scheduler().after(delay, () -> retry(pull));
+        scope.after(delay, () -> retry(pull));
         endWhenReceived();
     }
 
     /** Asks a source again, unless it has left without ever having run. */
     private void retry(SourcePull pull) {
         String node = pull.node();
-        if (stopped || member.apply(node) != null) {
+        if (member.apply(node) != null) {
             next(pull);
             return;
         }
@@ -313,7 +308,7 @@ final class TransferRun {
      * awaited, because no node has more than was delivered.
      */
     private void endWhenReceived() {
-        if (stopped || received) {
+        if (!scope.isOpen() || received) {
             return;
         }
         boolean allGave =
@@ -321,7 +316,7 @@ final class TransferRun {
         if (done >= needed || allGave || sufficed) {
             end();
         } else if (successors != null && instead == null && onlyDepartedAreSilent()) {
-            instead = new TransferRun(successors, ports, member, this::end);
+            instead = new TransferRun(scope.child(), successors, ports, member, this::end);
             instead.whenIncomplete = this::askDeferred;
             instead.start();
         }
@@ -331,7 +326,7 @@ final class TransferRun {
         received = true;
         pulls.values().removeIf(pull -> pull.is(State.DEFERRED));
         if (instead != null) {
-            instead.stop();
+            instead.scope.close();
         }
         whenReceived.run();
     }

@@ -189,7 +189,7 @@ public final class Watches implements Subsystem, TopologyListener {
         }
     }
 
-    @Override
+    /** Ends all streams, and accepts no more. */
     public void stop() {
         stopped = true;
         allViews().forEach(view -> view.close(new WatchEvent.Stale(stopping())));

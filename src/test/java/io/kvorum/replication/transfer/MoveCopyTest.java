@@ -11,7 +11,10 @@ import io.kvorum.cluster.Readiness;
 import io.kvorum.cluster.Topology;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.Layout;
+import io.kvorum.replication.ReplicationSettings;
+import io.kvorum.replication.Scope;
 import io.kvorum.testing.RecordedTasks;
 import io.kvorum.testing.Rings;
 import io.kvorum.testing.Versions;
@@ -48,14 +51,17 @@ class MoveCopyTest {
                 source -> Future.succeededFuture(),
                 node -> Future.succeededFuture(false),
                 null,
-                time.scheduler(),
                 new Backoff(100, 5_000, () -> 0),
                 new TransferEvents(new ArrayList<>()),
                 null,
-                new CopyPositionsFile(CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
-                tasks);
+                new CopyPositionsFile(CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()));
+        ReplicationSettings settings = new ReplicationSettings("d", null, null, 1_000, 10, null, null);
         copy = new MoveCopy(
-                "d", topology.layout().next(), ports, id -> topology.find(id).orElse(null), () -> {});
+                new BackgroundContext(settings, null, tasks, new Scope(time.scheduler())),
+                topology.layout().next(),
+                ports,
+                id -> topology.find(id).orElse(null),
+                () -> {});
         copy.follow(topology, Layout.of(topology, Rings.USUAL, 20));
     }
 

@@ -37,9 +37,7 @@ class PagedPullTest {
                 null,
                 node -> Future.succeededFuture(false),
                 null,
-                time.scheduler(),
                 new Backoff(100, 5_000, () -> 0),
-                null,
                 null,
                 null,
                 null);

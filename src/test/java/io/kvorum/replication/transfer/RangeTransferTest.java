@@ -7,9 +7,12 @@ import io.kvorum.cluster.CopyPositions;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.quorum.QuorumSpec;
+import io.kvorum.replication.BackgroundContext;
 import io.kvorum.replication.RepairMode;
+import io.kvorum.replication.ReplicationPorts;
 import io.kvorum.replication.ReplicationSettings;
 import io.kvorum.replication.Retention;
+import io.kvorum.replication.Scope;
 import io.kvorum.replication.digest.Differences;
 import io.kvorum.replication.task.TaskKind;
 import io.kvorum.replication.transfer.TransferPage.State;
@@ -63,8 +66,18 @@ class RangeTransferTest {
 
     private RangeTransfer transferOf(Topology settled, int w) {
         return new RangeTransfer(
-                new ReplicationSettings(
-                        "node4", ConflictPolicy.LWW, RepairMode.ASYNC, 1_000, 100, () -> Long.MAX_VALUE, retention),
+                new BackgroundContext(
+                        new ReplicationSettings(
+                                "node4",
+                                ConflictPolicy.LWW,
+                                RepairMode.ASYNC,
+                                1_000,
+                                100,
+                                () -> Long.MAX_VALUE,
+                                retention),
+                        new ReplicationPorts(null, time.clock(), time.scheduler(), null),
+                        tasks,
+                        new Scope(time.scheduler())),
                 new QuorumSpec(3, w, 2),
                 settled,
                 readGate,
@@ -85,13 +98,11 @@ class RangeTransferTest {
                         source -> inheriting,
                         node -> Future.succeededFuture(false),
                         () -> renewals++,
-                        time.scheduler(),
                         new Backoff(100, 400, () -> 0),
                         new TransferEvents(events),
                         source -> stillComputing,
                         new CopyPositionsFile(
-                                CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler()),
-                        tasks));
+                                CopyPositions.NONE, positions -> Future.succeededFuture(), time.scheduler())));
     }
 
     private static Ring ring(Topology topology) {
