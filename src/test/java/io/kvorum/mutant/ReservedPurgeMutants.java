@@ -93,7 +93,7 @@ final class ReservedPurgeMutants {
                             "now.lists().releases(settings.self(), next.lists())",
                             "false")
                     .caughtByTest(
-                            SCHEDULES + "node_that_left_and_comes_back_with_its_files_brings_no_purged_key_back",
+                            SCHEDULES + "node_that_has_left_discards_its_reserved_keys",
                             "the node must stay away for minutes"),
             Mutant.of(
                             "list-settles-before-key-ranges",

@@ -341,4 +341,19 @@ class ReservedPurgeSchedulesTest {
 
         assertThat(members.read(3, MemberScript.KEY)).isEqualTo("absent");
     }
+
+    @Test
+    void node_that_has_left_discards_its_reserved_keys() {
+        MemberScript members = MemberScript.of(3);
+        assertThat(members.create(1, MemberScript.KEY, "holder")).isEqualTo("created");
+        members.pass(100);
+        assertThat(members.node(3).held(MemberScript.KEY)).isNotNull();
+
+        members.leave(1, 3);
+        members.awaitVoters(1, 2);
+        members.pass(10_000);
+
+        assertThat(members.node(3).held(MemberScript.KEY)).isNull();
+        assertThat(members.node(1).held(MemberScript.KEY)).isNotNull();
+    }
 }
