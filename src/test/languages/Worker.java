@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.kvorum.api.FencedLock;
 import io.kvorum.api.Kvorum;
+import io.kvorum.api.KvorumBuilder;
 import io.kvorum.api.LockOptions;
 import io.kvorum.api.Mirror;
 import java.io.BufferedReader;
@@ -14,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS}. */
+/** The Java worker of scenario.py: {@code Worker.java ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS [SECRETS]}. */
 final class Worker {
     private final Kvorum kv;
     private final Path directory;
@@ -38,10 +39,13 @@ final class Worker {
 
     public static void main(String[] arguments) throws Exception {
         double slowness = Double.parseDouble(arguments[3]);
-        try (Kvorum kv = Kvorum.builder()
-                .endpoints(arguments[0])
-                .timeout(scaled(5000, slowness))
-                .build()) {
+        KvorumBuilder builder = Kvorum.builder().endpoints(arguments[0]);
+        if (arguments.length > 4) {
+            builder.authorities(Path.of(arguments[4], "ca.pem")).tokenFile(Path.of(arguments[4], "application.token"));
+        } else {
+            builder.timeout(scaled(5000, slowness));
+        }
+        try (Kvorum kv = builder.build()) {
             new Worker(kv, Path.of(arguments[1]), Long.parseLong(arguments[2]), slowness).run();
         }
     }

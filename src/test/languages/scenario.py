@@ -9,6 +9,7 @@ It pauses longest between locks, because waiters of different processes are serv
 
 It prints "KIND MILLISECONDS RESULT" for each call, or "failed REASON". It also holds a lock of its own throughout, on a short lease.
 After a line on its standard input it ends its calls and prints "stopped". It answers each further line with "copy KEY=VALUE...".
+Given a directory of secrets, as by soak.py, it uses ca.pem and application.token from there, and keeps the default timeout.
 
 Seven processes share the machine, and a new JVM's first requests take processor time. So on a machine that runs a fixed loop slower than
 USUAL_LOOP_SECONDS, the pauses, the timeout, the lease and the longest call all grow by the same factor, which is printed.
@@ -24,10 +25,12 @@ import timeit
 import zipfile
 import zlib
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from contextlib import asynccontextmanager, contextmanager
 from pathlib import Path
 
-from cluster import JAR, JAVA, Cluster
+from cluster import Cluster
+from nodes import JAR, JAVA
 
 from kvorum import AsyncKvorum
 
@@ -83,14 +86,14 @@ class Worker:
         self.process.stdin.write(b"\n")
 
 
-def commands(work: Path) -> dict[str, list[str]]:
+def commands(work: Path, java: Sequence[str] = JAVA) -> dict[str, list[str]]:
     version = re.findall(r"(?m)^  <version>(.*)</version>", Path("pom.xml").read_text())[0]
     # The Java client's one dependency.
     with zipfile.ZipFile(JAR) as jar:
         jar.extractall(work / "slf4j", [name for name in jar.namelist() if name.startswith("org/slf4j/")])
     class_path = f"src/modules/client/target/kvorum-client-{version}.jar:{work / 'slf4j'}"
     return {
-        "java": [*JAVA, "-Dslf4j.internal.verbosity=ERROR", "-cp", class_path, str(HERE / "Worker.java")],
+        "java": [*java, "-Dslf4j.internal.verbosity=ERROR", "-cp", class_path, str(HERE / "Worker.java")],
         "python": [sys.executable, str(HERE / "worker.py")],
         "javascript": ["node", str(HERE / "worker.mjs")],
     }
@@ -119,6 +122,10 @@ async def warm_up(endpoint: str) -> None:
                 await kv.get(f"warm/{endpoint}")
 
 
+def slowest_calls(workers: list[Worker]) -> str:
+    return "the slowest calls took " + ", ".join(f"{worker.language} {worker.slowest[0]} ms ({worker.slowest[1]})" for worker in workers)
+
+
 async def strike(cluster: Cluster, workers: list[Worker], slowness: float) -> None:
     limit = round(LONGEST_CALL_MILLIS * slowness)
     for begin, end, node, least_seconds in FAULTS:
@@ -130,12 +137,11 @@ async def strike(cluster: Cluster, workers: list[Worker], slowness: float) -> No
         await end(cluster, node)
         await asyncio.wait_for(cluster.until_whole(), PATIENCE_SECONDS)
         await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
-        slowest = ", ".join(f"{worker.language} {worker.slowest[0]} ms ({worker.slowest[1]})" for worker in workers)
-        print(f"{begin.__name__} {node}: the slowest calls took {slowest}", flush=True)
+        print(f"{begin.__name__} {node}: {slowest_calls(workers)}", flush=True)
         assert all(worker.slowest[0] <= limit for worker in workers), f"a call took over {limit} ms"
 
 
-async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
+async def judge(kv: AsyncKvorum, workers: list[Worker], work: Path) -> None:
     def has_copy(worker: Worker) -> bool:
         worker.ask()
         return worker.copy == stored
@@ -143,8 +149,7 @@ async def judge(cluster: Cluster, workers: list[Worker], work: Path) -> None:
     for worker in workers:
         worker.ask()
     await until(workers, lambda worker: worker.stopped)
-    async with AsyncKvorum(cluster.endpoints) as kv:
-        stored = {entry.key: entry.value async for entry in kv.entries("shared/")}
+    stored = {entry.key: entry.value async for entry in kv.entries("shared/")}
     sums = sorted(total for worker in workers for total in worker.sums)
     assert sums == list(range(1, stored["shared/counter"] + 1)), "an add was lost or counted twice"
     assert all(stored[f"shared/{worker.language}"] == worker.calls["put"] for worker in workers), "a put was undone"
@@ -160,34 +165,53 @@ def loop_seconds() -> float:
     return min(timeit.repeat(lambda: zlib.compress(text), timer=time.process_time, repeat=5, number=1))
 
 
-async def main(work: Path) -> None:
-    shutil.rmtree(LOGS, ignore_errors=True)
-    LOGS.mkdir(parents=True)
-    slowness = min(MAX_SLOWNESS, max(1.0, round(loop_seconds() / USUAL_LOOP_SECONDS, 1)))
-    print(f"times are multiplied by {slowness} for this machine", flush=True)
-    cluster, workers = Cluster(work / "data", LOGS), []
+def measure_slowness() -> float:
+    return min(MAX_SLOWNESS, max(1.0, round(loop_seconds() / USUAL_LOOP_SECONDS, 1)))
+
+
+@asynccontextmanager
+async def running_workers(programs: dict[str, list[str]], *arguments: object) -> AsyncIterator[list[Worker]]:
+    workers = []
     try:
-        await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
-        await asyncio.wait_for(asyncio.gather(*map(warm_up, cluster.endpoints.split(","))), PATIENCE_SECONDS)
-        for language, command in commands(work).items():
+        for language, command in programs.items():
             pipe = asyncio.subprocess.PIPE
-            arguments = cluster.endpoints, work, str(LEASE_SECONDS), str(slowness)
-            process = await asyncio.create_subprocess_exec(*command, *arguments, stdin=pipe, stdout=pipe)
+            process = await asyncio.create_subprocess_exec(*command, *map(str, arguments), stdin=pipe, stdout=pipe)
             workers.append(Worker(language, process))
             # One at a time, because starting them all would starve the cold nodes of a small machine.
             await asyncio.wait_for(progress(workers, 3), PATIENCE_SECONDS)
-        await strike(cluster, workers, slowness)
-        await asyncio.wait_for(judge(cluster, workers, work), PATIENCE_SECONDS)
+        yield workers
     finally:
         for worker in workers:
             worker.reader.cancel()
             if worker.process.returncode is None:
                 worker.process.kill()
                 await worker.process.wait()
+
+
+@contextmanager
+def work_directory(logs: Path) -> Iterator[Path]:
+    shutil.rmtree(logs, ignore_errors=True)
+    logs.mkdir(parents=True)
+    # A throttled disk would stall all nodes at once, which no client can hide.
+    with tempfile.TemporaryDirectory(dir="/dev/shm" if Path("/dev/shm").is_dir() else None) as directory:
+        yield Path(directory)
+
+
+async def main(work: Path) -> None:
+    slowness = measure_slowness()
+    print(f"times are multiplied by {slowness} for this machine", flush=True)
+    cluster = Cluster(work / "data", LOGS)
+    try:
+        await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
+        await asyncio.wait_for(asyncio.gather(*map(warm_up, cluster.endpoints.split(","))), PATIENCE_SECONDS)
+        async with running_workers(commands(work), cluster.endpoints, work, LEASE_SECONDS, slowness) as workers:
+            await strike(cluster, workers, slowness)
+            async with AsyncKvorum(cluster.endpoints) as kv:
+                await asyncio.wait_for(judge(kv, workers, work), PATIENCE_SECONDS)
+    finally:
         await cluster.close()
 
 
 if __name__ == "__main__":
-    # A throttled disk would stall all three nodes at once, which no client can hide.
-    with tempfile.TemporaryDirectory(dir="/dev/shm" if Path("/dev/shm").is_dir() else None) as directory:
-        asyncio.run(main(Path(directory)))
+    with work_directory(LOGS) as directory:
+        asyncio.run(main(directory))

@@ -1,4 +1,4 @@
-// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS
+// The JavaScript worker of scenario.py: worker.mjs ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS [SECRETS]
 
 import assert from 'node:assert/strict';
 import { appendFile, mkdir, rmdir } from 'node:fs/promises';
@@ -6,9 +6,10 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { Kvorum } from '../../clients/javascript/src/node.js';
 
-const [endpoints, directory, lease, slowness] = process.argv.slice(2);
+const [endpoints, directory, lease, slowness, secrets] = process.argv.slice(2);
 const scaled = (/** @type {number} */ millis) => Math.round(millis * Number(slowness));
-const kv = new Kvorum(endpoints, { timeout: scaled(5000) });
+const settings = secrets ? { authorities: `${secrets}/ca.pem`, tokenFile: `${secrets}/application.token` } : { timeout: scaled(5000) };
+const kv = new Kvorum(endpoints, settings);
 const [mirror, own] = [await kv.mirror('shared/'), await kv.lock('javascript', { lease: scaled(1000 * Number(lease)) })];
 let [stopping, number] = [false, 0];
 

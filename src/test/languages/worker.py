@@ -1,4 +1,4 @@
-"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS"""
+"""The Python worker of scenario.py: worker.py ENDPOINTS DIRECTORY LEASE_SECONDS SLOWNESS [SECRETS]"""
 
 import itertools
 import sys
@@ -10,7 +10,10 @@ from pathlib import Path
 from kvorum import Kvorum
 
 directory, lease, slowness = Path(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
-kv = Kvorum(sys.argv[1], timeout=5 * slowness)
+if len(sys.argv) > 5:
+    kv = Kvorum(sys.argv[1], authorities=Path(sys.argv[5], "ca.pem"), token_file=Path(sys.argv[5], "application.token"))
+else:
+    kv = Kvorum(sys.argv[1], timeout=5 * slowness)
 stopping, printing = threading.Event(), threading.Lock()
 numbers = itertools.count(1)
 
