@@ -512,7 +512,7 @@
         <excludedGroups>long,released</excludedGroups>
       </properties>
     </profile>
-    <!-- The long proofs: `mvn verify -Pproof`. What they may take is mostly said in time, see src/docs/internals/testing.md. -->
+    <!-- The long proofs: `mvn verify -Pproof`. What they may take is mostly said in time, see src/test/README.md. -->
     <profile>
       <id>proof</id>
       <properties>

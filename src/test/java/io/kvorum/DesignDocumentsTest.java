@@ -50,7 +50,7 @@ class DesignDocumentsTest {
     }
 
     static Stream<Path> pages() throws IOException {
-        return walk(DESIGN).stream().filter(Files::isRegularFile);
+        return Stream.concat(walk(DESIGN).stream().filter(Files::isRegularFile), Stream.of(Path.of("src/test/README.md")));
     }
 
     @ParameterizedTest

@@ -47,6 +47,7 @@ class DocumentsTest {
                                     Path.of("loadtest/README.md"),
                                     Path.of("loadtest/compare/README.md"),
                                     Path.of("loadtest/compare/operations.md"),
+                                    Path.of("src/test/README.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/README.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/moves.md"),
                                     Path.of("src/test/java/io/kvorum/mutant/disk.md"),

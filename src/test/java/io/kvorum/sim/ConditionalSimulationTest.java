@@ -7,7 +7,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters whose clients write conditionally. {@link SeedTest} has the properties of {@code conditional}. */
+/**
+ * Simulated clusters whose clients write conditionally. {@link SeedTest} has the properties of {@code conditional}.
+ *
+ * <p>Porcupine checks per-key histories of up to 100 calls, five at a time. The model is in
+ * {@code src/test/go/linearizable}, so only this verdict is skipped without Go. Clients mix conditional and plain
+ * writes, adds, takes, TTLs and reads.
+ *
+ * <p>Every reported value, ETag and sum must have been current, and every condition judged correctly. A 503 must never
+ * take effect. A 504 may take effect once, at any later time when its condition holds.
+ *
+ * <p>Undecided histories fail. To prevent vacuous passes, a history counts only with ten definite responses and a
+ * successful conditional write. A run needs five definite responses per unknown one, and 160 seeds must yield 10,000
+ * histories.
+ *
+ * <p>Simulated clusters must recover unaided. {@code cluster confirm} is used only after losing a key's majority, or a
+ * node before the first voter list is complete.
+ */
 class ConditionalSimulationTest {
     /** A seed has some 70 histories, but a single one may have none. */
     private static final int FEWEST_HISTORIES_OF_A_SEED = 30;

@@ -6,7 +6,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters whose layout an operator changes. {@link SeedTest} has the properties of {@code move}. */
+/**
+ * Simulated clusters whose layout an operator changes. {@link SeedTest} has the properties of {@code move}.
+ *
+ * <p>A simulated operator makes or cancels two or three changes to members, quorums or zones while clients work. Faults
+ * concentrate around the elections.
+ *
+ * <p>A third of the seeds have no faults. There, changes must finish within 10 seconds and no request may fail, except
+ * up to 12 writes that compete for a key in Paxos. Otherwise every feasible move must finish after healing. Nodes must
+ * never disagree on a layout version, and reads must stay strict even on nodes unaware of the move.
+ *
+ * <p>In a fifth of the seeds with faults, a member or joining node reboots for one or two minutes just after a move has
+ * begun. In half of those nothing else goes wrong, and the move must wait for it if the next layout keeps its quorums.
+ *
+ * <p>Every seventh seed first kills a member or a zone for good ({@code MoveDeaths}), in clusters of up to 12 nodes.
+ * The operator then adds, removes and replaces nodes, and the remaining dead return at the end. Half of these seeds
+ * purge in between. Two thirds have no other faults, so no request may fail, and none asks for all replicas after the
+ * death. Reads of one replica must still see the earlier {@code w=all} writes.
+ *
+ * <p>Runs of 60 seeds must cover the common changes, and 300 the rare ones.
+ */
 @Tag("medium")
 class MoveSimulationTest {
     private static final int SEEDS_OF_A_PROOF = 60;

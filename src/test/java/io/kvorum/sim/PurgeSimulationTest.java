@@ -7,7 +7,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Simulated clusters that remove tombstones after a minute. {@link SeedTest} has the properties of {@code purge}. */
+/**
+ * Simulated clusters that remove tombstones after a minute. {@link SeedTest} has the properties of {@code purge}.
+ *
+ * <p>A third of the purge seeds roll one, several or all disks back to different moments ({@code Rollback}). Machines
+ * join, leave and are rebuilt in between, and one node may be full. A value that a majority acknowledged must not be
+ * set aside unless its key was purged. A purged value may return only if two nodes lacked data at once, beside old
+ * files or a departed node ({@code LostDisks}). If a node waits for its operator after the faults have ended, the
+ * simulation discards its old files.
+ *
+ * <p>A sixth of the purge seeds have up to 12 founders, half of them with zones, and up to three members that stay
+ * dead, frozen or cut off while nodes join ({@code LastingDeaths}). Every deleted key that the dead never replicated
+ * must be purged before they return, and nothing may return with them. In most of these seeds a living member also
+ * leaves, loses its disk, or starts on old files beside only the members that were dead.
+ */
 class PurgeSimulationTest {
     @Test
     @Tag("seeds")

@@ -15,6 +15,32 @@ import java.util.Random;
  * What load and hardware decide in production, scaled down to the few clients and keys of a simulation. Drawn from a random source of
  * its own: under {@link #NONE} a seed gives the same run whatever is drawn here, so seeds that are pinned to a bug run that way.
  *
+ * <p>Half the seeds defer copies early, and half have front loops. A third have a few kilobytes of record memory, half
+ * of those with off-heap slabs. Two in seven split sections for anti-entropy, cleanup and the check of old files, and
+ * transfer four records a page, some of which get lost.
+ *
+ * <p>Records must then stay below twice the limit, even after recovery. This is not checked with siblings, or when
+ * nodes without off-heap memory remove records, since a crash brings those back without a bound. Conditional, watch and
+ * move simulations always have ample memory.
+ *
+ * <p>Another third use the disk engine, on all nodes or drawn at each start, which converts the directory. While a disk
+ * is slow, its table also falls behind, refuses batches and fails reads. RocksDB itself runs in the nemesis and in
+ * {@code FullDiskIT}.
+ *
+ * <p>In tuned runs, half of the writes have ids, with duplicated attempts, lost responses and attempts up to 16 seconds
+ * late ({@code SimRetries}), and forwarding nodes repeat writes. Each attempt of a plain write may apply, but never
+ * after a take. No repeat may win over a later write of its client ({@code RepeatCheck}). The clients of conditional
+ * writes overlap their calls to exercise this.
+ *
+ * <p>One seed in thirteen has a quota, whose counter is checked against a recount. In the purge simulation such seeds
+ * run at the highest level, so that the quota can start early purges.
+ *
+ * <p>One tuned seed in nineteen of {@code SimulationTest} has 8 to 12 nodes in three zones ({@code LargeCluster}), with
+ * room for about four hints each. One node or a whole zone dies, freezes or is cut off until the clients have finished.
+ * Members do not change in these seeds.
+ *
+ * <p>{@code -Dsim.tuned=false} disables tuning. Only in tuned runs do requests wait for nodes that have just started.
+ *
  * @param frontLoops of each node; 0 when the home loop does everything
  * @param memory of each node until the faults end
  * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts

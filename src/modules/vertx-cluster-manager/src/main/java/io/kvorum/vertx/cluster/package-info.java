@@ -51,5 +51,31 @@
  * <p><b>Nothing stays locked.</b> A lock is released once the application has been told of its loss. A release is
  * repeated until it succeeds. After a write without an answer, the member looks for that write for a quarter of an hour,
  * and removes it. The owner key of a dead member goes with the next acquisition, or after a week.
+ *
+ * <h2>Costs</h2>
+ *
+ * <p>A registration writes two small keys, and every other member reads one. Concurrent registrations share these, and
+ * local consumers need none.
+ *
+ * <p>Each member reads every member's heartbeat every 2 seconds, or five times per shorter timeout: 450 reads a second
+ * for 30 members. It also does so before its first message to an address, even one with a local consumer, and twice for
+ * each message that finds no consumer. {@code setLocalOnly} avoids that. Such messages share the reads, which stay
+ * below 10,000 a second for the whole cluster.
+ *
+ * <p>A held lock costs a linearizable read and a conditional write every 7 seconds. If the store cannot keep up with
+ * that, {@code isHeld()} turns false. One overloaded node kept 3,000 locks, but not 10,000.
+ *
+ * <p>A member sends 256 calls at a time, and queues up to 250,000. If Kvorum stops answering, the queued ones fail
+ * together.
+ *
+ * <h2>Waits</h2>
+ *
+ * <p>If Kvorum is slow, the first message to an address waits up to a second. If no consumer is known yet, it waits up
+ * to 20 seconds. {@code NO_HANDLERS} always comes from a fresh read of the store, if that works.
+ *
+ * <p>A member that closes while Kvorum is down gives up after 3 seconds. Calls in a verticle's own {@code stop()} take
+ * the client's timeout.
+ *
+ * <p>A member that restarts at the same host and port takes the dead one's place at once, and gets each publish once.
  */
 package io.kvorum.vertx.cluster;
