@@ -50,7 +50,8 @@ class DesignDocumentsTest {
     }
 
     static Stream<Path> pages() throws IOException {
-        return Stream.concat(walk(DESIGN).stream().filter(Files::isRegularFile), Stream.of(Path.of("src/test/README.md")));
+        return Stream.concat(
+                walk(DESIGN).stream().filter(Files::isRegularFile), Stream.of(Path.of("src/test/README.md")));
     }
 
     @ParameterizedTest
