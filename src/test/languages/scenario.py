@@ -165,10 +165,6 @@ def loop_seconds() -> float:
     return min(timeit.repeat(lambda: zlib.compress(text), timer=time.process_time, repeat=5, number=1))
 
 
-def measure_slowness() -> float:
-    return min(MAX_SLOWNESS, max(1.0, round(loop_seconds() / USUAL_LOOP_SECONDS, 1)))
-
-
 @asynccontextmanager
 async def running_workers(programs: dict[str, list[str]], *arguments: object) -> AsyncIterator[list[Worker]]:
     workers = []
@@ -198,7 +194,7 @@ def work_directory(logs: Path) -> Iterator[Path]:
 
 
 async def main(work: Path) -> None:
-    slowness = measure_slowness()
+    slowness = min(MAX_SLOWNESS, max(1.0, round(loop_seconds() / USUAL_LOOP_SECONDS, 1)))
     print(f"times are multiplied by {slowness} for this machine", flush=True)
     cluster = Cluster(work / "data", LOGS)
     try:

@@ -1,7 +1,7 @@
 """The long form of scenario.py, on five secured nodes: soak.py MINUTES
 
 Each round kills a node, freezes one, adds one and removes one. A backup runs beside one of these steps. Rounds begin until the time is
-over, so 0 minutes give one round. Nodes and clients keep their default timeouts; only pauses and leases grow on a slow machine.
+over, so 0 minutes give one round. Nodes and clients keep their default timeouts.
 """
 
 import argparse
@@ -12,7 +12,7 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 from ledger import Ledger, judge_backup
-from scenario import LEASE_SECONDS, Worker, commands, judge, measure_slowness, progress, running_workers, slowest_calls, work_directory
+from scenario import LEASE_SECONDS, Worker, commands, judge, progress, running_workers, slowest_calls, work_directory
 from secured_cluster import FOUNDERS, PERMANENT, SecuredCluster, make_secrets
 from usage import MEASURED_JAVA, Usage
 
@@ -20,15 +20,17 @@ from kvorum import AsyncKvorum
 
 LOGS = Path("target/soak")
 STEP_SECONDS = 300
+# The workers' pauses and leases are this much longer than in the scenario, because more processes share the machine.
+SLOWNESS = 3
 # In a shorter run, pools and caches are still filling during the middle third.
 LEVELLING_MINUTES = 30
 
 
 class Rounds:
-    def __init__(self, cluster: SecuredCluster, workers: list[Worker], backups: Path, slowness: float) -> None:
+    def __init__(self, cluster: SecuredCluster, workers: list[Worker], backups: Path) -> None:
         self._cluster, self._workers, self._backups = cluster, workers, backups
         # Every third outage outlasts the workers' leases. The others end once every worker has made progress.
-        self._outage_seconds = itertools.cycle([0, 0, (LEASE_SECONDS + 1) * slowness])
+        self._outage_seconds = itertools.cycle([0, 0, (LEASE_SECONDS + 1) * SLOWNESS])
         self._begun = time.monotonic()
         backups.mkdir()
 
@@ -81,18 +83,16 @@ class Rounds:
 
 
 async def soak(cluster: SecuredCluster, kv: AsyncKvorum, work: Path, secrets: Path, minutes: int) -> None:
-    slowness = measure_slowness()
-    print(f"pauses and leases are multiplied by {slowness} for this machine", flush=True)
     await asyncio.wait_for(cluster.open(), STEP_SECONDS)
     ledger, stopping = Ledger(kv), asyncio.Event()
     await ledger.fill()
-    async with running_workers(commands(work, MEASURED_JAVA), cluster.endpoints, work, LEASE_SECONDS, slowness, secrets) as workers:
+    async with running_workers(commands(work, MEASURED_JAVA), cluster.endpoints, work, LEASE_SECONDS, SLOWNESS, secrets) as workers:
         pids = {node: cluster.pid(node) for node in PERMANENT} | {worker.language: worker.process.pid for worker in workers}
         usage = Usage(pids, LOGS / "usage.csv")
-        rounds = asyncio.create_task(Rounds(cluster, workers, work / "backups", slowness).run(minutes, usage))
+        rounds = asyncio.create_task(Rounds(cluster, workers, work / "backups").run(minutes, usage))
         rounds.add_done_callback(lambda _: stopping.set())
         try:
-            await asyncio.gather(rounds, ledger.write_until(stopping, 0.1 * slowness))
+            await asyncio.gather(rounds, ledger.write_until(stopping, 0.1 * SLOWNESS))
         finally:
             rounds.cancel()
             usage.report()
