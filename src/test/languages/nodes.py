@@ -58,7 +58,10 @@ class Nodes:
         return self._processes[node].pid
 
     async def until_whole(self) -> None:
-        """Until every node takes a write that needs all replicas."""
+        """Until every node says that it is serving, and takes a write that needs all replicas."""
+        for node in self._ports:
+            while not (await self._ask(node, "GET", "/health/serving")).is_success:
+                await asyncio.sleep(0.5)
         for node in self._ports:
             while (await self._ask(node, "PATCH", "/kv/whole?add=1&w=all")).status_code != 200:
                 await asyncio.sleep(0.2)

@@ -112,16 +112,6 @@ async def progress(workers: list[Worker], calls: int, least_seconds: float = 0) 
     await until(workers, lambda _: time.monotonic() >= ends_at)
 
 
-async def warm_up(endpoint: str) -> None:
-    """Otherwise the nodes that the workers do not prefer would load the code for these calls during the first fault."""
-    async with AsyncKvorum(endpoint, timeout=PATIENCE_SECONDS) as kv, kv.mirror("warm/"):
-        for number in range(10):
-            async with kv.lock(endpoint):
-                await kv.add("warm/counter")
-                await kv.put(f"warm/{endpoint}", number)
-                await kv.get(f"warm/{endpoint}")
-
-
 def slowest_calls(workers: list[Worker]) -> str:
     return "the slowest calls took " + ", ".join(f"{worker.language} {worker.slowest[0]} ms ({worker.slowest[1]})" for worker in workers)
 
@@ -199,7 +189,6 @@ async def main(work: Path) -> None:
     cluster = Cluster(work / "data", LOGS)
     try:
         await asyncio.wait_for(cluster.open(), PATIENCE_SECONDS)
-        await asyncio.wait_for(asyncio.gather(*map(warm_up, cluster.endpoints.split(","))), PATIENCE_SECONDS)
         async with running_workers(commands(work), cluster.endpoints, work, LEASE_SECONDS, slowness) as workers:
             await strike(cluster, workers, slowness)
             async with AsyncKvorum(cluster.endpoints) as kv:

@@ -65,10 +65,7 @@ class SecuredCluster(Nodes):
         await self._launch(node, [*seeds, *(f"--set={name}={value}" for name, value in settings.items())], MEASURED_JAVA)
 
     async def until_whole(self) -> None:
-        """Also waits for what an operator checks before the next step: every node is serving, and all members are up."""
-        for node in self._ports:
-            while not (await self._ask(node, "GET", "/health/serving")).is_success:
-                await asyncio.sleep(0.5)
+        """Also waits until all members are up."""
         while await self._states() != dict.fromkeys(self._ports, "up"):
             await asyncio.sleep(1)
         await super().until_whole()
