@@ -1,9 +1,9 @@
 package io.kvorum.check;
 
-import io.kvorum.version.Dot;
 import io.kvorum.request.ETags;
-import io.kvorum.version.Sibling;
+import io.kvorum.version.Dot;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Sibling;
 
 /**
  * What a client was told of a {@link Register}.
@@ -16,7 +16,7 @@ import io.kvorum.version.HybridTimestamp;
 public record Told(Outcome outcome, String value, String etag, HybridTimestamp timestamp, boolean byClock) {
     private static final String REPLACED = ETags.of(new Sibling(Dot.NONE, HybridTimestamp.ZERO, null));
 
-public static final Told ABSENT = read(null, null);
+    public static final Told ABSENT = read(null, null);
     public static final Told UNKNOWN = new Told(Outcome.UNKNOWN, null, null, null, false);
     public static final Told NOTHING = new Told(Outcome.NOTHING, null, null, null, false);
 
@@ -37,7 +37,12 @@ public static final Told ABSENT = read(null, null);
 
     /** The answer to a repeat that was replaced at once does not name the ETag under which readers saw its first attempt. */
     public static Told written(String etag, HybridTimestamp timestamp, boolean byClock) {
-        return new Told(Outcome.WRITTEN, null, etag == null || etag.replace("\"", "").equals(REPLACED) ? null : etag, timestamp, byClock);
+        return new Told(
+                Outcome.WRITTEN,
+                null,
+                etag == null || etag.replace("\"", "").equals(REPLACED) ? null : etag,
+                timestamp,
+                byClock);
     }
 
     public static Told conditionFailed(String standing) {

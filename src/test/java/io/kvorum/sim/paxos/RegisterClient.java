@@ -23,7 +23,6 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.testing.Requests;
-import io.kvorum.version.Dot;
 import io.kvorum.version.Expiry;
 import io.kvorum.version.Sibling;
 import io.kvorum.version.Value;
