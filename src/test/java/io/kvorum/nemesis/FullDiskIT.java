@@ -28,6 +28,8 @@ class FullDiskIT {
 
     private static final int VALUES_PER_MIB = 8;
     private static final int DISK_FULL = 507;
+    private static final int RESERVE_BYTES = 4 << 20;
+    private static final int STEP_BYTES = 64 << 10;
 
     @TempDir
     private Path directory;
@@ -53,7 +55,7 @@ class FullDiskIT {
                 "--addr=" + address,
                 "--data-dir=" + volume,
                 "--set=storage.engine=disk",
-                "--set=limits.diskReserveBytes=" + (4 << 20),
+                "--set=limits.diskReserveBytes=" + RESERVE_BYTES,
                 "--set=quorum.timeoutMs=15000",
                 "--set=log.requests=none");
         node = new NemesisNode(1, address, directory, List.of(), java, surprises::add);
@@ -83,7 +85,7 @@ class FullDiskIT {
 
         disk.fill(0);
         node.until("has released its ballast", () -> Files.notExists(ballast));
-        node.until("refuses values", () -> node.api().put("probe", "v").status() == DISK_FULL);
+        node.until("refuses values", this::refusesValues);
         deleteEach(2);
         awaitOk(() -> node.api().put("after the deletes", "v").status());
 
@@ -101,6 +103,17 @@ class FullDiskIT {
         disk.free();
         awaitOk(() -> node.api().put("probe", "v").status());
         node.terminate();
+    }
+
+    /** A checkpoint or a compaction that ends after the volume was filled frees space, which the node may rightly use. */
+    private boolean refusesValues() {
+        int status = node.api().put("probe", "v").status();
+        if (status == 200) {
+            long usable = volume.toFile().getUsableSpace();
+            assertThat(usable).as("free bytes after an accepted write").isGreaterThan(RESERVE_BYTES);
+            disk.fill(usable - STEP_BYTES);
+        }
+        return status == DISK_FULL;
     }
 
     /** Random, so that it does not compress. */
