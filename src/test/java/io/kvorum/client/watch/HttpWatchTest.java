@@ -16,6 +16,7 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.RejectedException;
 import io.kvorum.client.UnavailableException;
+import io.kvorum.client.VirtualClientTime;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
@@ -51,17 +52,20 @@ class HttpWatchTest {
     private static final WatchOptions APP = WatchOptions.ofPrefix("app/");
 
     private static Vertx vertx;
+    private static VirtualClientTime time;
 
     private final FakeWatchNode first = new FakeWatchNode(vertx);
     private final FakeWatchNode second = new FakeWatchNode(vertx);
     private final KvClientOptions both = KvClientOptions.of(first.endpoint(), second.endpoint())
             .timeout(LONG)
             .connectTimeout(LONG);
-    private KvClient client = KvClient.http(vertx, both);
+    /** Its time stands still, or a health check could move a watch away from a node that a busy machine delays. */
+    private KvClient client = time.client(both);
 
     @BeforeAll
     static void shareVertx(Vertx provided) {
         vertx = provided;
+        time = new VirtualClientTime(vertx);
     }
 
     @AfterEach
