@@ -25,7 +25,7 @@ clusterDomain: cluster.local
 port: 8080
 
 # Kvorum's settings, in the shape of its configuration file. A change restarts the pods, one after the other, except for storage.quotas
-# and tasks.maxBytesPerSecond.
+# and tasks.maxBytesPerSecond. Those two apply once Kubernetes has updated the mounted file.
 config: {}
 #  quorum: {timeoutMs: 1000}
 #  log: {format: json, requests: errors}

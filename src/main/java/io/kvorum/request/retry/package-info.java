@@ -34,7 +34,8 @@
  * </ul>
  *
  * <p>A key keeps receipts for {@code quorum.maxTimeoutMs}, up to 256 clients and 192 KiB, with taken values up to 32
- * KiB. Idle keys keep at most one receipt, about 80 bytes.
+ * KiB. Idle keys keep at most one receipt, about 80 bytes. Every write stores the key's receipts again. With a new
+ * client name for each write, an add to a busy counter therefore logs about 19,000 bytes instead of 700.
  *
  * <h2>Windows</h2>
  *
