@@ -44,6 +44,7 @@ class DocumentsTest {
             return Stream.concat(
                             Stream.of(
                                     Path.of("README.md"),
+                                    Path.of(".github/CONTRIBUTING.md"),
                                     Path.of("loadtest/README.md"),
                                     Path.of("loadtest/compare/README.md"),
                                     Path.of("loadtest/compare/operations.md"),

@@ -10,6 +10,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Delays a node's readiness while the rest of its start would make a first request fail. That work runs cold code, which takes seconds
  * on a busy machine. The wait is limited, because other nodes may be started only once this one is ready. Used on the coordinator's loop.
+ *
+ * <p>The node must have pinged its peers, if all are running, and have caught up after any stall of its start. Founders also wait for
+ * their first list of voters. The limit is ten seconds, or up to thirty on a busy machine.
  */
 public final class ReadinessWait {
     private static final long POLL_MILLIS = 10;

@@ -178,5 +178,19 @@
  *
  * <p>Requests with {@code w=all} or {@code r=all} need the joining replicas too, and fail while one is down. If half of
  * the members lose their data during a move, they serve no reads until you confirm the members.
+ *
+ * <h2>Limits</h2>
+ *
+ * <ul>
+ *   <li>An absent member that stays makes its keys' other replicas exchange all of them, even if their replicas do not
+ *       change.
+ *   <li>Two leaves that reach different nodes at the same moment can together leave fewer than N members. The move then
+ *       waits for more nodes.
+ *   <li>If the capacity estimate was too low, the move retries until cancelled, backing off to about a minute.
+ *   <li>A joining node is not a backup. If a lone member loses its disk before any newcomer learns of the switch, they
+ *       drop their copies. It calls the move off only once all of them have responded, or an operator confirms the
+ *       members.
+ *   <li>Nodes added by {@code cluster join} before naming a zone share one unnamed zone.
+ * </ul>
  */
 package io.kvorum.replication.moves;
