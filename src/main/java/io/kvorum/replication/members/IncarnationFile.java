@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Holds the incarnations, and writes them to disk one save at a time. Changes that arrive during a save share the next
- * one. A failing disk blocks no caller: whatever is not saved now will be reported again after the next start.
+ * one. A failing disk blocks no caller. Whatever is not saved now will be reported again after the next start.
  */
 final class IncarnationFile {
     private final Store store;
@@ -139,7 +139,7 @@ final class IncarnationFile {
         return latestSave;
     }
 
-    /** Writes a loss first and the new incarnation second, because in the other order a crash would hide the loss. */
+    /** Writes a loss first and the new incarnation second. In the other order, a crash would hide the loss. */
     private void write(Promise<Void> promise) {
         saving = true;
         if (isConfirmed.getAsBoolean()) {

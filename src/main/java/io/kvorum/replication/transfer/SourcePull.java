@@ -30,8 +30,8 @@ final class SourcePull {
     private long records;
 
     /**
-     * The failures so far. Failures that cost no progress are forgiven with the next page, or a long pull would give up
-     * on a source that does respond.
+     * The failures so far. The next page forgives those that cost no progress. Otherwise a long pull would give up on
+     * a source that does respond.
      */
     private int failures;
 
