@@ -84,16 +84,11 @@ final class ConfigDocuments {
 
     private static String table(String section) {
         StringBuilder table = new StringBuilder("""
-                | Setting | Type | Default | Range | What it does |
-                |---|---|---|---|---|
+                | Setting | Default | Range | What it does |
+                |---|---|---|---|
                 """);
         for (ConfigField<?> field : ConfigFields.inSection(section)) {
-            List<String> cells = List.of(
-                    pathAndFlag(field),
-                    field.typeName().replace("{\"id\", \"address\"}", "`{\"id\", \"address\"}`"),
-                    field.defaultText(),
-                    field.range(),
-                    field.description());
+            List<String> cells = List.of(pathAndFlag(field), field.defaultText(), field.range(), field.description());
             table.append("| ").append(String.join(" | ", cells)).append(" |\n");
         }
         return table.toString();
