@@ -35,7 +35,7 @@
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
     <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
-    <!-- Tests with these tags run in CI and in the profile `proof`. src/docs/internals/testing.md explains them. -->
+    <!-- Tests with these tags run in CI and in the profile `proof`. src/test/README.md explains them. -->
     <excludedGroups>medium,seeds,deploy,long,released</excludedGroups>
     <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
     <test.forks>3</test.forks>
