@@ -143,6 +143,23 @@ final class Mark {
     }
 
     /**
+     * Drops a member whose journal has been replaced, because no poll will reach its position in the old journal. If
+     * the other members do not suffice, the mark fails with NOT_READY, so that the next mark subscribes again at once.
+     */
+    void journalReplaced(String node) {
+        if (answered.remove(node) == null) {
+            return;
+        }
+        if (scope.isCoveredBy(holding(answered.keySet()))) {
+            advance();
+        } else {
+            result.tryFail(new KvorumException(
+                    FailureCode.NOT_READY,
+                    "The watch is catching up with " + node + ", which has restarted or taken over more keys"));
+        }
+    }
+
+    /**
      * Notes that the view contains everything that a replica held of the key at some time.
      *
      * @param since a {@link View#step} that is no later than that time

@@ -108,7 +108,7 @@ final class Subscription {
     void found(long ofJournal) {
         lastRenewal.onComplete(ended -> {
             if (view.subscription(node) == this && !follows(ofJournal)) {
-                view.mark();
+                view.journalReplaced(node);
             }
         });
     }
@@ -169,8 +169,9 @@ final class Subscription {
 
     private void listed(String after, Reply reply) {
         if (reply.journal() != journal) {
+            // Before the reset, which the running mark would take for an outage of the member.
+            view.journalReplaced(node);
             reset();
-            view.mark();
             return;
         }
         Swept page = (Swept) reply.answer();

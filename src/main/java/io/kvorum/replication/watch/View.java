@@ -199,6 +199,14 @@ final class View {
         }
     }
 
+    /** Requests a mark, which subscribes to the member's new journal. The view ignores its notices until then. */
+    void journalReplaced(String node) {
+        if (marks.running() != null) {
+            marks.running().journalReplaced(node);
+        }
+        mark();
+    }
+
     /** Processes a member's notice. */
     void hear(String node, Notice notice, long position) {
         String key = notice.key();

@@ -65,7 +65,8 @@
  *       after sweeps, for new followers and at shutdown. It catches up with each member's journal, then notes keys that
  *       are dirty, being read or expired. A member counts once those are settled for it. After waiting up to 0.8
  *       seconds for slow members, the mark needs Q counting replicas per watched key, in every layout. Membership and
- *       layout changes restart it.
+ *       layout changes restart it. So does a new journal at a member that it needs, since only the next mark
+ *       subscribes to that journal.
  *   <li><b>A {@code Follower} receives nothing before a mark that began after it connected,</b> so a lagging node
  *       cannot take it backwards. It is only a position in the view's change order, so slow readers consume no memory.
  *       Deleted keys stay in the view while memory allows, and a follower that misses one gets {@code resync}.

@@ -3,14 +3,17 @@ package io.kvorum.sim.moves;
 import static io.kvorum.sim.moves.MoveScript.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.request.WatchRequest;
 import io.kvorum.sim.watch.SimFollower;
 import io.kvorum.sim.watch.WatchedWrites;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Followers whose keys go to other replicas. Every event is judged as in the random runs. */
@@ -87,6 +90,30 @@ class MoveWatchSchedulesTest {
         write(4, "key1", WatchedWrites.How.DELETE);
         script.pass(1_000);
         assertThat(changes()).containsExactly("delete key1");
+    }
+
+    /** The leave starts a mark, and each member then replaces its journal as it takes over keys of node 5. */
+    @ParameterizedTest
+    @CsvSource({"1, false, poll", "5, false, poll", "5, true, poll", "1, false, sweep"})
+    void follower_hears_at_once_although_a_leave_replaces_the_journals_during_a_mark(
+            int at, boolean exact, String slowCall) {
+        begin(MoveScript.of(5));
+        follower = new SimFollower(
+                script.cluster(), writes, "follower", new WatchRequest("key1", exact, true, false, null));
+        connect(at);
+        script.hold(at + ">. " + slowCall);
+        write(2, "key1", WatchedWrites.How.PUT);
+        script.pass(20);
+        write(2, "key1", WatchedWrites.How.PUT);
+        script.must(at, new CoordinatorMessages.Leave("node5", true));
+        script.until("the transfers", () -> IntStream.rangeClosed(1, 4)
+                .noneMatch(member -> script.node(member).process().isReceiving()));
+        script.release();
+        long syncedBefore = follower.syncedNanos();
+
+        write(2, "key1", WatchedWrites.How.PUT);
+        assertThat(changes()).endsWith("put key1=3").doesNotContain("stale");
+        assertThat(follower.syncedNanos()).isGreaterThan(syncedBefore);
     }
 
     /** Two members with one copy of each key. Returns a key of node 2, which the follower has seen there before it left. */
