@@ -1,9 +1,11 @@
 package io.kvorum.runtime;
 
+import io.vertx.core.Handler;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.impl.future.FutureBase;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 
@@ -33,6 +35,15 @@ public final class VertxContexts {
     /** Passes a failure to the context's exception handler, or logs it if there is none. */
     public static void reportException(Context context, Throwable thrown) {
         ((ContextInternal) context).reportException(thrown);
+    }
+
+    /**
+     * Passes on what the listeners of futures without a context throw on this thread. Vert.x would otherwise drop it.
+     *
+     * @param handler null removes the thread's handler
+     */
+    public static void onListenerException(Handler<Throwable> handler) {
+        FutureBase.exceptionHandler(Thread.currentThread(), handler);
     }
 
     /** Runs the hook when Vert.x closes, before it undeploys its verticles. */

@@ -1,5 +1,8 @@
 package io.kvorum.cli.server;
 
+import java.util.concurrent.Executor;
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.cli.warmup.ClassArchiver;
 import io.kvorum.cli.warmup.RestartWarmUp;
 import io.kvorum.client.KvClientOptions;
@@ -203,6 +206,7 @@ public final class NodeLauncher implements ServerLauncher {
             return Exit.ERROR;
         }
         HeapGuard.start(vertx);
+        logListenerExceptions(vertx);
         ConfigFile file = args.conf()
                 .map(path -> new ConfigFile(path, () -> reload(args, loaded)))
                 .orElse(null);
@@ -235,6 +239,13 @@ public final class NodeLauncher implements ServerLauncher {
         int status = run.await();
         vertx.close();
         return status;
+    }
+
+    /** Only here, because the threads of an embedded node belong to its application. */
+    static void logListenerExceptions(Vertx vertx) {
+        for (Executor loop : VertxNetty.eventLoops(vertx)) {
+            loop.execute(() -> VertxContexts.onListenerException(bug -> LOG.error("Unhandled exception", bug)));
+        }
     }
 
     /** Checks readiness over HTTP, as a client would. */

@@ -1,5 +1,12 @@
 package io.kvorum.cli.server;
 
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.extension.ExtendWith;
+import io.kvorum.failure.Invariant;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import io.kvorum.runtime.VertxNetty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.config.BuildVersion;
@@ -87,6 +94,20 @@ class NodeLauncherTest {
             Files.writeString(file, "{\"storage\": {\"quotas\": {\"cache:*\": 2}}}");
             NodeLauncher.reload(args, atStart);
             assertThat(lines.all()).last().asString().contains("\"cache:*\" in storage.quotas looks like a pattern");
+        }
+    }
+
+    @Test
+    @ExtendWith(VertxExtension.class)
+    void exception_in_the_listener_of_a_future_without_a_context_is_logged(Vertx vertx) {
+        Promise<Void> step = Promise.promise();
+        step.future().onSuccess(done -> Invariant.check(false, "a dot", 7));
+        try (LoggedLines log = LoggedLines.of(NodeLauncher.class.getName())) {
+            NodeLauncher.logListenerExceptions(vertx);
+
+            CompletableFuture.runAsync(step::complete, VertxNetty.eventLoops(vertx)).join();
+
+            assertThat(log.all()).containsExactly("ERROR Unhandled exception");
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.kvorum.sim.runtime;
 
+import io.kvorum.failure.Invariant;
+import io.vertx.core.Promise;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Scheduler;
@@ -24,5 +27,15 @@ class SimLoopTest {
         time.run(10_000_000);
 
         assertThat(happened).containsExactly("kept");
+    }
+
+    @Test
+    void invariant_that_fails_in_the_listener_of_a_future_fails_the_run() {
+        SimTime time = new SimTime();
+        Promise<Void> step = Promise.promise();
+        step.future().onSuccess(done -> Invariant.check(false, "a dot", 7));
+        new SimLoop(time, new Random(1), () -> 0, thrown -> {}).after(1, step::complete);
+
+        assertThatThrownBy(() -> time.run(10_000_000)).hasMessageContaining("expected a dot");
     }
 }

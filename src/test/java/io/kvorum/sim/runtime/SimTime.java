@@ -1,5 +1,9 @@
 package io.kvorum.sim.runtime;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.check.Violation;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
@@ -9,7 +13,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class SimTime {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private long nowNanos;
+    private final Queue<Throwable> thrownByListeners = new ArrayDeque<>();
+private long nowNanos;
     private long made;
     private long hash = 0xcbf29ce484222325L;
     private long happened;
@@ -54,7 +59,15 @@ public final class SimTime {
 
     /** Lets time pass until the condition holds, at most so long; it is looked at after every event. */
     public boolean runUntil(BooleanSupplier condition, long longestNanos) {
-        long end = nowNanos + longestNanos;
+        VertxContexts.onListenerException(thrownByListeners::add);
+        try {
+            return advance(condition, nowNanos + longestNanos);
+        } finally {
+            VertxContexts.onListenerException(null);
+        }
+    }
+
+    private boolean advance(BooleanSupplier condition, long end) {
         while (!condition.getAsBoolean()) {
             Event next = events.peek();
             if (next == null || next.atNanos > end) {
@@ -66,10 +79,19 @@ public final class SimTime {
                 nowNanos = Math.max(nowNanos, next.atNanos);
                 happened++;
                 next.body.run();
-                observer.run();
+                rethrowFromListeners();
+observer.run();
             }
         }
         return true;
+    }
+
+    private void rethrowFromListeners() {
+        Throwable thrown = thrownByListeners.poll();
+        if (thrown != null) {
+            throw thrown instanceof Violation violation ? violation
+                    : new Violation(Violation.Promise.NO_SURPRISE, "The listener of a future threw " + thrown, thrown);
+        }
     }
 
     /** Sets who looks at the cluster after every event. */
