@@ -6,6 +6,8 @@ import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -81,8 +83,26 @@ class ClassArchiveIT {
         assertThat(run(start)).doesNotContain(ARCHIVED);
     }
 
-    /** The output of a command that must succeed, without the lines of other classes. */
+    @Test
+    void a_failed_training_names_its_log_and_leaves_no_archive() throws Exception {
+        Path jar = Files.copy(Java.kvorumJar(), directory.resolve("kvorum.jar"));
+        try (FileSystem classes = FileSystems.newFileSystem(jar)) {
+            Files.delete(classes.getPath("io/kvorum/cli/NodeTraining.class"));
+        }
+        Path log = directory.resolve("kvorum.jsa.log");
+
+        assertThat(run(Exit.ERROR, "deploy/class-archive", jar.toString())).contains("the training run failed; see " + log);
+
+        assertThat(log).content().contains("NodeTraining");
+        assertThat(directory).isDirectoryNotContaining("glob:**.{jsa,aot,tmp}");
+    }
+
     private String run(String... command) throws IOException, InterruptedException {
+        return run(Exit.OK, command);
+    }
+
+    /** The output of a command that must exit with this status, without the lines of other classes. */
+    private String run(int status, String... command) throws IOException, InterruptedException {
         Path log = directory.resolve("output");
         Process process = Java.withoutUserOptions(new ProcessBuilder(command))
                 .redirectErrorStream(true)
@@ -96,7 +116,7 @@ class ClassArchiveIT {
         String output = Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
                 .filter(line -> line.contains(ARCHIVED) || !line.contains(" source: "))
                 .collect(Collectors.joining("\n"));
-        assertThat(process.exitValue()).as(output).isZero();
+        assertThat(process.exitValue()).as(output).isEqualTo(status);
         return output;
     }
 
