@@ -87,5 +87,6 @@ class SecuredCluster(Nodes):
         shutil.rmtree(self._data / node)
 
     async def command(self, *arguments: object) -> None:
-        await output_of(*JAVA, *KVORUM, *arguments, "--server", self.permanent_endpoints,
+        """At a lower priority, because its cold JVM would have the operator's machine, and here shares that of all nodes."""
+        await output_of("nice", "-n", 5, *JAVA, *KVORUM, *arguments, "--server", self.permanent_endpoints,
                         "--cacert", self._secrets / "ca.pem", "--token-file", self._secrets / "operator.token")

@@ -1,8 +1,8 @@
 package io.kvorum.runtime;
 
-import io.vertx.core.Handler;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.future.FutureBase;

@@ -2,6 +2,7 @@ package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
@@ -91,7 +92,8 @@ class ClassArchiveIT {
         }
         Path log = directory.resolve("kvorum.jsa.log");
 
-        assertThat(run(Exit.ERROR, "deploy/class-archive", jar.toString())).contains("the training run failed; see " + log);
+        assertThat(run(Exit.ERROR, "deploy/class-archive", jar.toString()))
+                .contains("the training run failed; see " + log);
 
         assertThat(log).content().contains("NodeTraining");
         assertThat(directory).isDirectoryNotContaining("glob:**.{jsa,aot,tmp}");

@@ -36,6 +36,14 @@ final class LocalNode implements AutoCloseable {
         return new LocalNode(directory, port, serverArguments("node1", port));
     }
 
+    /** A further node, which asks this one to take it in. */
+    LocalNode joiner(String id) {
+        int port = FreePorts.some(1).get(0);
+        LocalNode joiner = new LocalNode(directory, port, serverArguments(id, port));
+        joiner.arguments.addAll(List.of("--join", api.base().getAuthority()));
+        return joiner;
+    }
+
     /** Three nodes with one data directory, N=3, W=2, R=2. */
     static List<LocalNode> three(Path directory) {
         List<Integer> ports = FreePorts.some(3);

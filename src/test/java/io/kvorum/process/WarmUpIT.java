@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restarted member meets its first calls with warm code, and its warm-up leaves no trace. */
+/** A restarted or joining node meets its first calls with warm code, and its warm-up leaves no trace. */
 @Tag("long")
 class WarmUpIT {
     private static final String NO_HURRY = "-Dkvorum.warmUpSeconds=300";
@@ -95,6 +95,23 @@ class WarmUpIT {
                 .contains("so the cluster may need this node")
                 .doesNotContain("Warmed up in");
         assertThat(restarted.api().get("mine").value()).isEqualTo("kept");
+    }
+
+    @Test
+    void a_new_node_warms_up_before_it_joins_and_survives_a_kill_meanwhile() {
+        Path own = directory.resolve("kv-data/node4/warm-up.tmp");
+        try (LocalNode joiner = nodes.get(0).joiner("node4")) {
+            joiner.startJvm(NO_HURRY, ClassArchive.flag());
+            await().atMost(PATIENCE).until(() -> Files.exists(own.resolve("warm-up-1")));
+            joiner.process().kill();
+            assertThat(nodes.get(0).api().ask("/cluster/status").text()).doesNotContain("node4");
+
+            joiner.startJvm("-Dkvorum.warmUpSeconds=1", ClassArchive.flag());
+            await().atMost(PATIENCE)
+                    .until(() -> joiner.api().ask("/health/serving").status() == 200);
+
+            assertThat(joiner.api().get("mine").value()).isEqualTo("kept");
+        }
     }
 
     private List<String> ownClasses() throws IOException {

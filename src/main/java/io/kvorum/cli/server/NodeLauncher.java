@@ -1,10 +1,7 @@
 package io.kvorum.cli.server;
 
-import java.util.concurrent.Executor;
-import io.kvorum.runtime.VertxContexts;
-import io.kvorum.runtime.VertxNetty;
 import io.kvorum.cli.warmup.ClassArchiver;
-import io.kvorum.cli.warmup.RestartWarmUp;
+import io.kvorum.cli.warmup.StartupWarmUp;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.config.Address;
@@ -24,6 +21,8 @@ import io.kvorum.runtime.HeapGuard;
 import io.kvorum.runtime.JvmWarnings;
 import io.kvorum.runtime.MachineMemory;
 import io.kvorum.runtime.PlainJson;
+import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxNetty;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -34,6 +33,7 @@ import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -188,9 +188,9 @@ public final class NodeLauncher implements ServerLauncher {
             Logging.mute(vertx);
             return vertx;
         };
-        Runnable unmute = Logging.muteAllBut(RestartWarmUp.class, NodeRun.class);
+        Runnable unmute = Logging.muteAllBut(StartupWarmUp.class, NodeRun.class);
         try {
-            new RestartWarmUp(config, eventLoops, scratchVertx, run.ended()).run();
+            new StartupWarmUp(config, eventLoops, scratchVertx, run.ended()).run();
         } finally {
             unmute.run();
         }

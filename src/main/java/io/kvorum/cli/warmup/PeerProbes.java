@@ -1,6 +1,6 @@
 package io.kvorum.cli.warmup;
 
-import io.kvorum.cluster.Member;
+import io.kvorum.config.Address;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -16,12 +16,12 @@ final class PeerProbes {
 
     private final Vertx vertx;
     private final HttpClient client;
-    private final List<Member> peers;
+    private final List<Address> peers;
 
-    PeerProbes(Vertx vertx, List<Member> peers) {
+    PeerProbes(Vertx vertx, List<String> addresses) {
         this.vertx = vertx;
         this.client = vertx.createHttpClient();
-        this.peers = peers;
+        this.peers = addresses.stream().map(Address::parse).toList();
     }
 
     /** Fails as soon as one member is not usable, and names it. */
@@ -34,7 +34,7 @@ final class PeerProbes {
         return vertx.timer(INTERVAL_MILLIS).compose(due -> allUsable()).compose(ready -> watch());
     }
 
-    private Future<?> probe(Member peer) {
+    private Future<?> probe(Address peer) {
         RequestOptions options = new RequestOptions()
                 .setHost(peer.host())
                 .setPort(peer.port())
@@ -45,6 +45,6 @@ final class PeerProbes {
                 .compose(HttpClientRequest::send)
                 .expecting(HttpResponseExpectation.SC_OK)
                 .recover(failure -> Future.failedFuture(
-                        peer.id() + " is down, sick or starting, so the cluster may need this node"));
+                        "the node at " + peer + " is down, sick or starting, so the cluster may need this node"));
     }
 }

@@ -1,18 +1,16 @@
 package io.kvorum.cli.server;
 
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.kvorum.failure.Invariant;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.junit5.VertxExtension;
-import io.kvorum.runtime.VertxNetty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.config.BuildVersion;
 import io.kvorum.config.LoadedConfig;
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.failure.Invariant;
+import io.kvorum.runtime.VertxNetty;
 import io.kvorum.testing.LoggedLines;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,7 +19,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeLauncherTest {
@@ -105,7 +105,8 @@ class NodeLauncherTest {
         try (LoggedLines log = LoggedLines.of(NodeLauncher.class.getName())) {
             NodeLauncher.logListenerExceptions(vertx);
 
-            CompletableFuture.runAsync(step::complete, VertxNetty.eventLoops(vertx)).join();
+            CompletableFuture.runAsync(step::complete, VertxNetty.eventLoops(vertx))
+                    .join();
 
             assertThat(log.all()).containsExactly("ERROR Unhandled exception");
         }

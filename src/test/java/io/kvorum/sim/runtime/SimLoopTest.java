@@ -1,11 +1,11 @@
 package io.kvorum.sim.runtime;
 
-import io.kvorum.failure.Invariant;
-import io.vertx.core.Promise;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.failure.Invariant;
 import io.kvorum.port.Scheduler;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

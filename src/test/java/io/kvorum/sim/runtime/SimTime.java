@@ -1,10 +1,10 @@
 package io.kvorum.sim.runtime;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
-import io.kvorum.runtime.VertxContexts;
 import io.kvorum.check.Violation;
+import io.kvorum.runtime.VertxContexts;
+import java.util.ArrayDeque;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 public final class SimTime {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Queue<Throwable> thrownByListeners = new ArrayDeque<>();
-private long nowNanos;
+    private long nowNanos;
     private long made;
     private long hash = 0xcbf29ce484222325L;
     private long happened;
@@ -80,7 +80,7 @@ private long nowNanos;
                 happened++;
                 next.body.run();
                 rethrowFromListeners();
-observer.run();
+                observer.run();
             }
         }
         return true;
@@ -89,7 +89,8 @@ observer.run();
     private void rethrowFromListeners() {
         Throwable thrown = thrownByListeners.poll();
         if (thrown != null) {
-            throw thrown instanceof Violation violation ? violation
+            throw thrown instanceof Violation violation
+                    ? violation
                     : new Violation(Violation.Promise.NO_SURPRISE, "The listener of a future threw " + thrown, thrown);
         }
     }

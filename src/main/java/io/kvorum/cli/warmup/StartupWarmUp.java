@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warms up the JVM of a restarted member before its node opens its port. Until then, clients and peers find the port closed and turn
+ * Warms up the JVM of a restarted or joining node before it opens its port. Until then, clients and peers find the port closed and turn
  * to other nodes at once. A cold node would instead take their calls, and keep them waiting for seconds.
  *
  * <p>That prolongs the node's absence, so it is done only while the cluster can do without the node. No failure here stops the start.
  */
-public final class RestartWarmUp {
-    private static final Logger LOG = LoggerFactory.getLogger(RestartWarmUp.class);
+public final class StartupWarmUp {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupWarmUp.class);
     private static final String LIMIT = "kvorum.warmUpSeconds";
     private static final String DIRECTORY = "warm-up.tmp";
     private static final int ROUNDS = 100;
@@ -55,7 +55,7 @@ public final class RestartWarmUp {
      * @param newVertx creates a Vert.x like that of the real node
      * @param cancelled completes when the process is told to stop
      */
-    public RestartWarmUp(
+    public StartupWarmUp(
             KvorumConfig config, int eventLoops, Supplier<Vertx> newVertx, CompletableFuture<?> cancelled) {
         this.config = config;
         // A second loop runs the code of all further ones.
@@ -69,19 +69,18 @@ public final class RestartWarmUp {
         Path directory = NodeDirectory.find(
                 config.node().dataDir(), config.node().id(), Path.of(""), Path.of(System.getProperty("user.home")));
         Path memberList = directory.resolve(StateFile.TOPOLOGY.name());
-        if (LIMIT_SECONDS <= 0 || MachineMemory.heapBytes() < MIN_HEAP_BYTES || !Files.exists(memberList)) {
+        boolean isMember = Files.exists(memberList);
+        boolean hasCluster = isMember || config.cluster().join() != null;
+        if (LIMIT_SECONDS <= 0 || MachineMemory.heapBytes() < MIN_HEAP_BYTES || !hasCluster) {
             return;
         }
         try (FileDisk disk = FileDisk.open(directory);
                 ScratchDirectory scratch = ScratchDirectory.create(directory.resolve(DIRECTORY))) {
-            Topology topology = StateFile.TOPOLOGY.decoder().decode(Files.readAllBytes(memberList));
-            if (toleratesAbsence(topology, config.quorum().spec()) && disk.usableBytes() >= MIN_DISK_BYTES) {
-                warmUp(
-                        scratch,
-                        topology.members().stream()
-                                .filter(member ->
-                                        !member.id().equals(config.node().id()))
-                                .toList());
+            List<String> peers = isMember
+                    ? peersThatSuffice(memberList)
+                    : List.of(config.cluster().join());
+            if (!peers.isEmpty() && disk.usableBytes() >= MIN_DISK_BYTES) {
+                warmUp(scratch, peers);
             }
         } catch (CompletionException ended) {
             LOG.info(
@@ -95,6 +94,18 @@ public final class RestartWarmUp {
         }
     }
 
+    /** The addresses of the other members, or none if a quorum needs this node. */
+    private List<String> peersThatSuffice(Path memberList) throws IOException, MalformedRecordException {
+        Topology topology = StateFile.TOPOLOGY.decoder().decode(Files.readAllBytes(memberList));
+        if (!toleratesAbsence(topology, config.quorum().spec())) {
+            return List.of();
+        }
+        return topology.members().stream()
+                .filter(member -> !member.id().equals(config.node().id()))
+                .map(Member::address)
+                .toList();
+    }
+
     /** Whether every kind of call still has its quorum while one member is away. */
     static boolean toleratesAbsence(Topology topology, QuorumSpec configured) {
         QuorumSpec quorum = topology.layout().quorumOr(configured);
@@ -102,16 +113,18 @@ public final class RestartWarmUp {
         return remaining >= Math.max(quorum.majority(), Math.max(quorum.w(), quorum.r()));
     }
 
-    private void warmUp(ScratchDirectory scratch, List<Member> peers) throws IOException {
+    private void warmUp(ScratchDirectory scratch, List<String> peers) throws IOException {
         Clock clock = new SystemClock();
         long began = clock.nanoTime();
         LOG.info("Warming up before opening the port, for at most {} s. -D{}=0 skips this", LIMIT_SECONDS, LIMIT);
+        CompletableFuture<?> ended = cancelled.copy().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS);
         Vertx vertx = newVertx.get();
         try {
             PeerProbes probes = new PeerProbes(vertx, peers);
-            await(probes.allUsable());
+            await(ended, probes.allUsable());
             WarmUpRun run = new WarmUpRun(vertx, scratch, config.storage().engine(), eventLoops);
             await(
+                    ended,
                     probes.watch(),
                     run.run(ROUNDS, Duration.ofSeconds(LIMIT_SECONDS).dividedBy(2)));
         } finally {
@@ -123,12 +136,11 @@ public final class RestartWarmUp {
     }
 
     /** Waits for the first of these to end. */
-    private void await(Future<?>... futures) {
+    private static void await(CompletableFuture<?> ended, Future<?>... futures) {
         CompletableFuture.anyOf(
-                        Stream.concat(Stream.of(cancelled), Stream.of(futures).map(future -> future.toCompletionStage()
+                        Stream.concat(Stream.of(ended), Stream.of(futures).map(future -> future.toCompletionStage()
                                         .toCompletableFuture()))
                                 .toArray(CompletableFuture<?>[]::new))
-                .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RestartWarmUpTest {
+class StartupWarmUpTest {
     @ParameterizedTest
     @CsvSource({
         "3,3,2,2,true",
@@ -26,7 +26,7 @@ class RestartWarmUpTest {
                 .mapToObj(i -> new Member("node" + i, "127.0.0.1:" + i))
                 .toList());
 
-        assertThat(RestartWarmUp.toleratesAbsence(topology, new QuorumSpec(n, w, r)))
+        assertThat(StartupWarmUp.toleratesAbsence(topology, new QuorumSpec(n, w, r)))
                 .isEqualTo(expected);
     }
 }
