@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What bin/kvorum asks of Java. A script stands in for the JVM; .ci/distribution runs a real one. */
 @NeedsPosix
@@ -32,6 +34,7 @@ class LauncherTest {
                         echo >>"$JAVA_HOME/trainings"
                         [ -z "$TRAINING_HANGS" ] || exec /bin/sleep 100
                         exit "${TRAINING_FAILS:-0}" ;;
+                    -version) exit "${CACHE_FAILS:-0}" ;;
                     */unfinished.jsa) : >"${word#*=}"; exit ;;
                 esac
             done
@@ -101,6 +104,18 @@ class LauncherTest {
         Files.writeString(installation.resolve("kvorum.jar"), "an upgrade");
         assertThat(run("server").lines()).noneMatch(line -> line.contains(archive.toString()));
         assertThat(directory.resolve("my jdk/trainings")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CACHE_FAILS,1", "KVORUM_JAVA_OPTS,-XX:+UseSerialGC"})
+    void a_server_starts_without_an_aot_cache_that_could_stop_its_jvm(String variable, String value) throws Exception {
+        Path archive = Files.createFile(Path.of(run("server").lines().get(1).split("=", 2)[1]));
+        Files.createFile(archive.resolveSibling("kvorum.aot"));
+        environment.put(variable, value);
+
+        assertThat(run("server").lines())
+                .contains("-Dkvorum.classArchive=" + archive, "server")
+                .noneMatch(line -> line.startsWith("-XX:AOTCache") || line.startsWith(ARCHIVE));
     }
 
     @Test
