@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.NodeApi;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +78,16 @@ class WarmUpIT {
     }
 
     @Test
-    void a_signal_or_the_loss_of_a_peer_ends_the_warm_up() {
+    void a_taken_port_a_signal_or_the_loss_of_a_peer_ends_the_warm_up() throws IOException {
+        try (ServerSocket other =
+                new ServerSocket(restarted.api().base().getPort(), 1, InetAddress.getLoopbackAddress())) {
+            restarted.startJvm(NO_HURRY, ClassArchive.flag());
+            assertThat(restarted.process().awaitExit()).isNotZero();
+            assertThat(restarted.process().output())
+                    .contains(":" + other.getLocalPort())
+                    .doesNotContain("Warming up");
+        }
+
         restarted.startJvm(NO_HURRY, ClassArchive.flag());
         await().atMost(PATIENCE).until(() -> Files.exists(scratch.resolve("warm-up-1")));
         restarted.process().terminate();

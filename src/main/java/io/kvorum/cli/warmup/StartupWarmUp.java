@@ -15,6 +15,8 @@ import io.kvorum.version.MalformedRecordException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,17 +82,27 @@ public final class StartupWarmUp {
                     ? peersThatSuffice(memberList)
                     : List.of(config.cluster().join());
             if (!peers.isEmpty() && disk.usableBytes() >= MIN_DISK_BYTES) {
+                requireFreePort();
                 warmUp(scratch, peers);
             }
         } catch (CompletionException ended) {
             LOG.info(
                     "Ending the warm-up early: {}",
                     ended.getCause() instanceof TimeoutException
-                            ? "it has taken " + LIMIT_SECONDS + " s"
+                            ? "it has reached its limit of " + LIMIT_SECONDS + " s"
                             : ended.getCause().getMessage());
         } catch (IOException | MalformedRecordException | RuntimeException e) {
             // The node's own start meets the same obstacle, and explains it.
             LOG.debug("The warm-up failed", e);
+        }
+    }
+
+    /** Lets the start report a taken port at once. This socket never listens, so callers still find the port closed. */
+    private void requireFreePort() throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(
+                    new InetSocketAddress(config.http().host(), config.http().port()));
         }
     }
 
