@@ -175,6 +175,10 @@ public final class SimNode {
         SimLoop incarnation = loop;
         SimBus bus = new SimBus(loop, this::broken);
         bus.onMessage(message -> cluster.noteBusMessage(this, message));
+        if (build == SimBuild.RELEASED) {
+            // The first release serves any caller with its cluster's name, so newer nodes must protect themselves.
+            bus.skip(CoordinatorMessages.CheckCluster.class);
+        }
         SimWire wire = new SimWire(id, build, loop, cluster.time(), cluster.network(), cluster::nodeAt, cluster.spy());
         listener = new SimListener(
                 id,

@@ -7,7 +7,9 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -17,6 +19,7 @@ public final class SimBus implements Bus {
     private final SimLoop loop;
     private final Consumer<Throwable> surprised;
     private Consumer<BusMessage<?>> spy = message -> {};
+    private final Set<Class<?>> skipped = new HashSet<>();
     private final Map<String, Function<BusMessage<?>, Future<?>>> handlers = new TreeMap<>();
 
     /** @param surprised told of failures that are no {@link KvorumException}, as the log would be */
@@ -36,6 +39,11 @@ public final class SimBus implements Bus {
         spy = other;
     }
 
+    /** From now on messages of this type succeed at once, and reach no handler. */
+    public void skip(Class<? extends BusMessage<Void>> type) {
+        skipped.add(type);
+    }
+
     public void close() {
         handlers.clear();
     }
@@ -53,6 +61,9 @@ public final class SimBus implements Bus {
             long timeoutMillis,
             Consumer<Runnable> there,
             Consumer<Runnable> back) {
+        if (skipped.contains(message.getClass())) {
+            return Future.succeededFuture();
+        }
         spy.accept(message);
         Promise<A> answer = Promise.promise();
         Function<BusMessage<?>, Future<?>> handler = handlers.get(address);
