@@ -31,8 +31,10 @@ import io.kvorum.version.Expiry;
 import io.kvorum.version.Value;
 import io.kvorum.version.VectorClock;
 import io.kvorum.version.Versioned;
+import io.kvorum.version.WriteId;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -57,6 +59,9 @@ public final class SimClient {
 
     /** For all clients of a run without faults. Most such runs have none. */
     private static final int MAX_CONTENDED = 12;
+
+    /** Several attempts of a write can be under way at once. Its caller sees one unknown outcome, so they count once. */
+    private final Set<WriteId> contended = new HashSet<>();
 
     private final SimCluster cluster;
     private final String name;
@@ -361,7 +366,10 @@ public final class SimClient {
         if (!(lostReceipt || lostRound) || !cluster.overlaps().haveRoundsCompeted(request.key(), since)) {
             return false;
         }
-        cluster.coverage().count(CONTENDED);
+        if (!request.options().says(RequestFields.ID)
+                || contended.add(request.attempt().id())) {
+            cluster.coverage().count(CONTENDED);
+        }
         return cluster.coverage().times(CONTENDED) <= MAX_CONTENDED;
     }
 

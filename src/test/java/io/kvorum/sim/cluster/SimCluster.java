@@ -134,7 +134,7 @@ public final class SimCluster implements SimWire.WireSpy {
             long seed,
             Consumer<String> log) {
         this.time = time;
-        this.overlaps = new WriteOverlaps(time);
+        this.overlaps = new WriteOverlaps(time, settings.policy());
         this.settings = settings;
         this.moves = moves ? new MoveHistory(this) : null;
         this.log = log;

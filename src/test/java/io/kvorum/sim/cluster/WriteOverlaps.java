@@ -2,6 +2,7 @@ package io.kvorum.sim.cluster;
 
 import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.runtime.SimTime;
+import io.kvorum.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,25 +11,27 @@ import java.util.Map;
 /** When the nodes worked on each write, so that the simulation can tell for itself whether writes competed for a key. */
 public final class WriteOverlaps {
     private final SimTime time;
+    private final ConflictPolicy policy;
     private final Map<String, List<Span>> byKey = new HashMap<>();
 
     private static final class Span {
         private final boolean needsPaxos;
         private long endNanos;
 
-        Span(WriteRequest request) {
-            needsPaxos = request.needsPaxos();
+        Span(WriteRequest request, ConflictPolicy policy) {
+            needsPaxos = request.needsPaxos() || (request.keepsExpiry() && policy == ConflictPolicy.LWW);
             endNanos = request.deadlineNanos();
         }
     }
 
-    WriteOverlaps(SimTime time) {
+    WriteOverlaps(SimTime time, ConflictPolicy policy) {
         this.time = time;
+        this.policy = policy;
     }
 
     /** Returns what to run when the node has answered. */
     Runnable begin(WriteRequest request) {
-        Span span = new Span(request);
+        Span span = new Span(request, policy);
         byKey.computeIfAbsent(request.key(), key -> new ArrayList<>()).add(span);
         return () -> span.endNanos = time.nowNanos();
     }
