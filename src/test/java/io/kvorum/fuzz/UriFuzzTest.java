@@ -130,6 +130,8 @@ class UriFuzzTest {
             super(Nasty.utf8(
                     "/kv/a",
                     "/kv/a?w=1",
+                    "/kv/a?returnBody=True",
+                    "/kv/a?returnBody=FALSE",
                     "/kv/a?w=quorum&timeoutMs=250&returnBody=true",
                     "/kv/a?returnBody=false&timeoutMs=999999999999999999",
                     "/kv/a?%77=%32&returnBody=%74rue",
@@ -188,7 +190,7 @@ class UriFuzzTest {
             String number = values.get("timeoutMs");
             String flag = values.get("returnBody");
             boolean fits = (number == null || number.matches("[0-9]{1,18}"))
-                    && (flag == null || flag.equals("true") || flag.equals("false"));
+                    && (flag == null || flag.equalsIgnoreCase("true") || flag.equalsIgnoreCase("false"));
             return fits
                     ? new Query(
                             values.get("w"), number == null ? null : Long.valueOf(number), Boolean.parseBoolean(flag))
