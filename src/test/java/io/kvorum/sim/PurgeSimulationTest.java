@@ -80,4 +80,14 @@ class PurgeSimulationTest {
                 .coverage()
                 .requireAll("node let go", "rollback of SEVERAL");
     }
+
+    /** Three full replicas refuse a later build's write until an early purge of its key makes room. */
+    @Test
+    @Tag("long")
+    void write_of_a_later_build_does_not_outlast_an_early_purge() {
+        long seed = 790_783_671_731L;
+        Simulation.runPurging(seed, Tuning.draw(seed), null)
+                .coverage()
+                .requireAll("tombstones purged early", "unknown attributes written");
+    }
 }

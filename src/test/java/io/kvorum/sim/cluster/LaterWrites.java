@@ -18,6 +18,7 @@ import io.kvorum.version.Versioned;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -34,6 +35,9 @@ public final class LaterWrites {
 
     private final SimCluster cluster;
     private final Random random;
+    /** For each key, the time of the latest tombstone that a node has asked to purge. */
+    private final Map<String, Long> purgedMillis = new HashMap<>();
+
     private int writes;
     private boolean over;
 
@@ -52,6 +56,9 @@ public final class LaterWrites {
         }
 
         void give(SimNode node) {
+            if (timestamp.millis() <= purgedMillis.getOrDefault(record.key(), Long.MIN_VALUE)) {
+                return;
+            }
             if (!node.isRunning() || node.process().storage() == null) {
                 again(node);
                 return;
@@ -122,6 +129,11 @@ public final class LaterWrites {
 
     public void end() {
         over = true;
+    }
+
+    /** A real node objects to an early purge while it has a hint of a value. This writer is never asked, so it drops such hints instead. */
+    void notePurge(String key, long deletedMillis) {
+        purgedMillis.merge(key, deletedMillis, Math::max);
     }
 
     private void write() {

@@ -581,6 +581,7 @@ public final class SimCluster implements SimWire.WireSpy {
     private void notePurge(String key, long deletedMillis, boolean gone) {
         if (hasHistory(key)) {
             history.purge(key, deletedMillis, gone);
+            later.notePurge(key, deletedMillis);
         }
     }
 
