@@ -1,6 +1,7 @@
 package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
@@ -10,12 +11,17 @@ import io.kvorum.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script that starts three nodes for people who try Kvorum. */
 @NeedsPosix
@@ -25,6 +31,8 @@ class LocalClusterIT {
 
     private final int port = FreePorts.row(3);
     private String flags = "";
+    private Path jar = Java.kvorumJar();
+    private String java = Java.executable();
 
     @AfterEach
     void kill() throws Exception {
@@ -34,8 +42,8 @@ class LocalClusterIT {
     private Program.Ended localCluster(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 "env",
-                "CLUSTER_JAR=" + Java.kvorumJar(),
-                "CLUSTER_JAVA=" + Java.executable(),
+                "CLUSTER_JAR=" + jar,
+                "CLUSTER_JAVA=" + java,
                 "CLUSTER_DATA_DIR=" + directory,
                 "CLUSTER_BASE_PORT=" + port,
                 "CLUSTER_FLAGS=" + flags,
@@ -96,5 +104,40 @@ class LocalClusterIT {
 
         assertThat(ended.status()).isEqualTo(2);
         assertThat(ended.output()).contains("\"node4\"", "node1 node2 node3");
+    }
+
+    /** A node trains only after its first minute, and on a machine with 4 GB. */
+    @Test
+    @Tag("long")
+    @Tag("full")
+    void a_running_node_makes_the_class_archive_for_its_next_start() throws Exception {
+        jar = Files.copy(jar, directory.resolve("kvorum.jar"));
+        Path log = directory.resolve("node1.log");
+        succeeds("start", "node1");
+
+        await().atMost(Duration.ofMinutes(12)).until(() -> Files.readString(log).contains(" class archive"));
+
+        assertThat(log).content().contains("Created the class archive");
+        succeeds("restart", "node1");
+        String pid = Files.readString(directory.resolve("node1.pid")).strip();
+        assertThat(Files.readString(Path.of("/proc", pid, "maps")))
+                .contains(directory.resolve("kvorum.jsa").toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,true", "1,false"})
+    @Tag("deploy")
+    void a_node_gets_the_aot_cache_only_if_a_jvm_starts_with_it(int trialStatus, boolean getsCache) throws Exception {
+        jar = Files.setLastModifiedTime(Files.createFile(directory.resolve("kvorum.jar")), FileTime.fromMillis(0));
+        Path cache = Files.createFile(directory.resolve("kvorum.aot"));
+        Path printsArguments =
+                Files.writeString(directory.resolve("java"), "#!/bin/sh\necho \"$@\"\nexit " + trialStatus);
+        java = Files.setPosixFilePermissions(printsArguments, PosixFilePermissions.fromString("rwx------"))
+                .toString();
+
+        String output = localCluster("start", "node1").output();
+
+        assertThat(output).contains("server --id node1");
+        assertThat(output.contains("-XX:AOTCache=" + cache)).as(output).isEqualTo(getsCache);
     }
 }
