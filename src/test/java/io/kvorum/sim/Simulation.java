@@ -604,6 +604,7 @@ final class Simulation {
 
     /** One read that hears of every replica makes them alike. */
     private void readEverything() {
+        endStalls();
         SimClient reader = new SimClient(cluster, "reader", random);
         for (String key : cluster.history().keys()) {
             must("a read of all replicas of " + key, ended -> reader.read(anyMember(), key, QuorumLevel.ALL, ended));
@@ -611,8 +612,7 @@ final class Simulation {
     }
 
     private void writeEverywhere() {
-        // These writes need every replica, so a stalled store would be a fault that has not been healed.
-        cluster.nodes().forEach(SimNode::endStalls);
+        endStalls();
         SimClient writer = new SimClient(cluster, "writer", random);
         for (SimNode node : cluster.nodes()) {
             if (node.isUp()) {
@@ -623,6 +623,11 @@ final class Simulation {
             }
         }
         must("a read of the last key", ended -> writer.read(anyMember(), LAST_KEY, QuorumLevel.ALL, ended));
+    }
+
+    /** The last calls need every replica, so a stalled store would be a fault that has not been healed. */
+    private void endStalls() {
+        cluster.nodes().forEach(SimNode::endStalls);
     }
 
     private void must(String what, Consumer<Consumer<SimClient.Result>> call) {
