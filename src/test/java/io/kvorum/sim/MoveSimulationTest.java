@@ -2,6 +2,7 @@ package io.kvorum.sim;
 
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Registers;
+import io.kvorum.sim.cluster.Tuning;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,5 +76,13 @@ class MoveSimulationTest {
                 run.coverage().requireAll(OF_A_SEARCH);
             }
         });
+    }
+
+    /** The seed has no faults, and its writes with {@code ttl=keep} are Paxos rounds. */
+    @Test
+    @Tag("long")
+    void without_faults_only_writes_that_compete_for_a_key_end_unknown() {
+        long seed = 3_029_738_111_121L;
+        Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("outcome unknown under contention");
     }
 }

@@ -187,6 +187,14 @@ class SimulationTest {
         SeedTest.requireInSomeTuning(Simulation::run, 73_429_823_949L, "confirmed to end a move");
     }
 
+    /** In this seed, two stalls in a row would outlast the peer timeout of a read of all replicas. */
+    @Test
+    @Tag("long")
+    void stalls_end_before_the_last_reads() {
+        long seed = 249_319_152_930L;
+        Simulation.run(seed, Tuning.draw(seed), null).coverage().requireAll("store stalled");
+    }
+
     static LongStream repeatedSeeds() {
         return LongStream.of(27, 2, 3, 5, 8, 13, 21, 34).limit(Coverage.deeper(1, 8));
     }
