@@ -85,4 +85,12 @@ class MoveSimulationTest {
         long seed = 3_029_738_111_121L;
         Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("outcome unknown under contention");
     }
+
+    /** The node that removes the dead member has not yet heard of its replacement, so the member leaves without a move. */
+    @Test
+    @Tag("long")
+    void conditional_writes_succeed_at_nodes_that_receive_the_keys_of_a_dead_member() {
+        long seed = 69_242_527_692L;
+        Simulation.runMoving(seed, Tuning.draw(seed), null).coverage().requireAll("forwarded write refused");
+    }
 }

@@ -10,6 +10,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.failure.Outcome;
 import io.kvorum.quorum.QuorumLevel;
+import io.kvorum.replication.ReplicaFailures;
 import io.kvorum.request.Attempt;
 import io.kvorum.request.ListAnswer;
 import io.kvorum.request.ListRequest;
@@ -325,10 +326,34 @@ public final class SimClient {
                 SimSettings.TIMEOUT_MILLIS,
                 answer -> {
                     requireSoon(node, question, began);
+                    if (isRefusedToForwarder(question, answer.cause())) {
+                        cluster.coverage().count("forwarded write refused");
+                        call(node, unforwarded(question), once);
+                        return;
+                    }
                     requireNoFailureWithoutFault(node, question, began, answer.cause());
                     cluster.time().after(100_000, () -> once.accept(answer));
                 },
                 () -> cluster.time().after(100_000, () -> once.accept(null)));
+    }
+
+    /**
+     * Some calls pose as forwarded writes, to make rounds compete. A node that is receiving ranges refuses those for
+     * keys that it lacks, and a real forwarder then goes on to the next replica. So a calm run judges what an
+     * application would hear from that node instead.
+     */
+    private boolean isRefusedToForwarder(BusMessage<?> question, Throwable failure) {
+        return cluster.isCalm()
+                && question instanceof CoordinatorMessages.Write write
+                && write.request().forwarded()
+                && ReplicaFailures.is(failure, FailureCode.NOT_READY);
+    }
+
+    @SuppressWarnings("unchecked") // one write becomes another, with the same type of answer
+    private static <A> BusMessage<A> unforwarded(BusMessage<A> write) {
+        WriteRequest request = ((CoordinatorMessages.Write) write).request();
+        return (BusMessage<A>) new CoordinatorMessages.Write(
+                new WriteRequest(request.key(), request.value(), request.options(), request.deadlineNanos(), false));
     }
 
     /** Writes that queued at a key's home before a switch stay there, and their rounds compete with those of the new home. */
