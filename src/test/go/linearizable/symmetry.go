@@ -72,12 +72,16 @@ func isShown(c *call, calls []*call) bool {
 // likelyParts are the history without more and more of its writes of unknown outcome, the smallest part first. Such a write may
 // never have happened, so an order of a part proves the whole. Most histories need few of them, and each one doubles a search.
 func likelyParts(calls []*call) [][]*call {
-	var shown, withAdds, alike []*call
+	var shown, withoutValues, withAdds, alike []*call
 	for _, c := range calls {
 		k, hasKind := kindOf(c, calls)
 		isNeeded := c.Outcome != unknown || isShown(c, calls) || (hasKind && k.deletes)
 		if isNeeded {
 			shown = append(shown, c)
+		}
+		// A take or a change of the expiry has no value to show, but can explain an absence or a new ETag.
+		if isNeeded || c.Takes || c.KeepsValue {
+			withoutValues = append(withoutValues, c)
 		}
 		if isNeeded || c.Add != 0 {
 			withAdds = append(withAdds, c)
@@ -86,7 +90,7 @@ func likelyParts(calls []*call) [][]*call {
 			alike = append(alike, c)
 		}
 	}
-	return [][]*call{shown, withAdds, alike}
+	return [][]*call{shown, withoutValues, withAdds, alike}
 }
 
 // number is what an add makes of a value. A key without a value counts from 0.

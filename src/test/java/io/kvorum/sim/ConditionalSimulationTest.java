@@ -73,4 +73,12 @@ class ConditionalSimulationTest {
         long seed = 132;
         Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("reserved keys purged");
     }
+
+    /** One key has 50 writes of unknown outcome, and only a change of the expiry among them explains its last ETag. */
+    @Test
+    @Tag("long")
+    void a_history_of_mostly_unknown_outcomes_is_decided() {
+        long seed = 21_662_182_380_121L;
+        Simulation.runConditional(seed, Tuning.draw(seed), null).coverage().requireAll("client heard outcome_unknown");
+    }
 }
