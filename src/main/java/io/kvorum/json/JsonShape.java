@@ -201,7 +201,7 @@ public record JsonShape(String what, String example, Map<String, Kind> members, 
             throw invalid(what + " is not valid UTF-8");
         }
         try {
-            return JsonSource.JSON.createParser(body);
+            return JsonSource.newFactory().createParser(body);
         } catch (IOException e) {
             throw invalid(what + " cannot be read: " + e.getMessage());
         }

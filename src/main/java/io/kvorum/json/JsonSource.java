@@ -23,9 +23,10 @@ final class JsonSource implements Closeable {
      */
     static final int DEEPEST = 500;
 
-    static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactory.builder()
             // Only UTF-8 is allowed, and charset detection would also accept UTF-16.
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
                     // Bodies are bounded where they enter; the parser need not know a second limit.
                     .maxStringLength(Integer.MAX_VALUE)
@@ -49,7 +50,7 @@ final class JsonSource implements Closeable {
         this.bytes = bytes;
         if (ByteScan.isAscii(bytes)) {
             text = null;
-            json = JSON.createParser(bytes);
+            json = newFactory().createParser(bytes);
             return;
         }
         // Jackson reads overlong forms and encoded surrogates; strict decoding refuses them.
@@ -57,7 +58,15 @@ final class JsonSource implements Closeable {
         if (text == null) {
             throw invalid(what + " is not valid UTF-8");
         }
-        json = JSON.createParser(text);
+        json = newFactory().createParser(text);
+    }
+
+    /**
+     * A factory for one input. A shared one would keep thousands of users' field names, outside every memory limit.
+     * Its table of them also stops growing if each input adds only one, and is then rebuilt for each later input.
+     */
+    static JsonFactory newFactory() {
+        return JSON.copy();
     }
 
     JsonParser parser() {
