@@ -71,6 +71,8 @@ public final class Main {
         if (isServer(args)) {
             ServerLogConfigurator.expectServer();
             CompilerDirectives.addIfUseful();
+            // A node asks the system for names. The resolver of Vert.x would only log a warning on macOS.
+            System.setProperty("vertx.disableDnsResolver", "true");
         } else if (args.length > 0) {
             startLightly();
             // A command uses the JDK's sockets, but Vert.x would unpack and load the native transports anyway.

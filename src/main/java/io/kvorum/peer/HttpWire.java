@@ -1,5 +1,8 @@
 package io.kvorum.peer;
 
+import io.kvorum.runtime.dns.AddressCache.Target;
+import io.kvorum.runtime.dns.AddressFallback;
+import java.net.SocketException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Names;
@@ -46,7 +49,7 @@ public final class HttpWire implements Wire, AutoCloseable {
     private final HttpClient forwards;
     private final Dialer dialer;
     private final AddressCache addresses;
-    private final Clock clock;
+    private final AddressFallback fallback;
 
     /**
      * Creates a transport that owns both clients, and closes them when it is closed.
@@ -62,7 +65,7 @@ public final class HttpWire implements Wire, AutoCloseable {
         this.client = client;
         this.forwards = forwards;
         this.addresses = AddressCache.forPeers(names, clock::nanoTime, scheduler);
-        this.clock = clock;
+        this.fallback = AddressFallback.forPeers(addresses, clock::nanoTime, TlsFailures.HandshakeException.class::isInstance);
     }
 
     /** Creates a transport without TLS. */
@@ -97,7 +100,6 @@ public final class HttpWire implements Wire, AutoCloseable {
         return connect(call, options)
                 .compose(request -> call.body() == null ? request.send() : send(request, call.body()))
                 .compose(response -> {
-                    noteWhoAnswered(call, options, response);
                     boolean isCertified = isCertified(call, response);
                     return response.body()
                             .map(body -> new HttpReply(response.statusCode(), response.headers(), body, isCertified));
@@ -121,20 +123,20 @@ public final class HttpWire implements Wire, AutoCloseable {
         // Web Client's response does not expose its connection, which may be closed by the time the body has arrived.
         AtomicBoolean isCertified = new AtomicBoolean();
         Function<RequestOptions, Future<HttpClientRequest>> connect = asked -> connect(call, asked)
-                .onSuccess(request -> request.response().onSuccess(response -> {
-                    noteWhoAnswered(call, options, response);
-                    isCertified.set(isCertified(call, response));
-                }));
+                .onSuccess(request -> request.response().onSuccess(response -> isCertified.set(isCertified(call, response))));
         return WebRequests.send(client, connect, options, call.body(), MAX_DISCOVERY_BYTES)
                 .map(response ->
                         new HttpReply(response.statusCode(), response.headers(), response.body(), isCertified.get()));
     }
 
-    private void noteWhoAnswered(Call call, RequestOptions options, HttpClientResponse response) {
-        if (!isWhoWasMeant(call, response)) {
-            addresses.tryLast(
-                    options.getHost(),
-                    response.request().connection().remoteAddress().hostAddress());
+    /** An address is tried last from now on if it accepts the connection, but the intended node does not respond there. */
+    private void watchResponse(Call call, RequestOptions options, HttpClientRequest request) {
+        if (options.getServer() instanceof SocketAddress server) {
+            request.response().onComplete(response -> {
+                if (response.failed() || !isWhoWasMeant(call, response.result())) {
+                    addresses.tryLast(Target.of(options), server.host());
+                }
+            });
         }
     }
 
@@ -149,6 +151,7 @@ public final class HttpWire implements Wire, AutoCloseable {
         return connect(call, options, forward ? forwards : client)
                 .compose(
                         request -> {
+                            watchResponse(call, options, request);
                             call.headers().forEach(request::putHeader);
                             if (call.contentType() != null) {
                                 request.putHeader(HttpHeaders.CONTENT_TYPE, call.contentType());
@@ -170,29 +173,7 @@ public final class HttpWire implements Wire, AutoCloseable {
 
     private Future<HttpClientRequest> connect(Call call, RequestOptions options, HttpClient through) {
         String node = call.headers().get(InternalHeaders.RECEIVER);
-        if (AddressCache.isLiteral(options.getHost())) {
-            return dial(through, options, node);
-        }
-        long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
-        return addresses
-                .of(options.getHost(), call.timeoutMillis())
-                .compose(found -> connect(options, through, node, found, deadlineNanos));
-    }
-
-    /** Tries the addresses in order until one connects. Each attempt gets an equal share of the remaining time. */
-    private Future<HttpClientRequest> connect(
-            RequestOptions options, HttpClient through, String node, List<String> found, long deadlineNanos) {
-        String address = found.get(0);
-        List<String> others = found.subList(1, found.size());
-        long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime());
-        options.setServer(SocketAddress.inetSocketAddress(options.getPort(), address))
-                .setConnectTimeout(Math.max(1, left / found.size()));
-        return dial(through, options, node).recover(failure -> {
-            addresses.tryLast(options.getHost(), address);
-            return others.isEmpty() || failure instanceof ConnectionPoolTooBusyException
-                    ? Future.failedFuture(failure)
-                    : connect(options, through, node, others, deadlineNanos);
-        });
+        return fallback.connect(options, call.timeoutMillis(), attempt -> dial(through, attempt, node));
     }
 
     /**
@@ -207,8 +188,11 @@ public final class HttpWire implements Wire, AutoCloseable {
         }
     }
 
-    /** Translates a timeout while waiting for a connection into a definite failure, because nothing was sent. */
+    /** Translates a failure to get a connection into a definite one, because nothing was sent. */
     private static Throwable unsent(Throwable failure, boolean forward) {
+        if (failure instanceof SocketException && !(failure instanceof ConnectException)) {
+            return new ConnectException(failure.getMessage());
+        }
         if (!(failure instanceof TimeoutException)) {
             return failure;
         }

@@ -4,6 +4,8 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.NeedsIpv6;
+import io.kvorum.testing.FreePorts;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxScheduler;
@@ -56,6 +58,9 @@ class HttpWireTest {
             "localhost", List.of("127.0.0.1"),
             "kv1.example", List.of("127.0.0.1"),
             "kv1.example.", List.of("127.0.0.1"),
+            "ipv6.example", List.of("0:0:0:0:0:0:0:1"),
+            "ipv4-first.example", List.of("127.0.0.1", "0:0:0:0:0:0:0:1"),
+            "ipv6-first.example", List.of("0:0:0:0:0:0:0:1%1", "127.0.0.1"),
             "pods.example", List.of("127.0.0.9", "127.0.0.8", "127.0.0.1"),
             "service.example", List.of("127.0.0.7", "127.0.0.1"),
             "other.example", List.of("127.0.0.1", "127.0.0.7"));
@@ -198,6 +203,26 @@ class HttpWireTest {
         assertThat(await(call(call)).header(InternalHeaders.NODE)).isNull();
         assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
         assertThat(await(call(call)).header(InternalHeaders.NODE)).isEqualTo("node2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ipv6.example, ::1", "ipv4-first.example, ::1", "ipv6-first.example, 127.0.0.1", "[::1], ::1"})
+    @NeedsIpv6
+    void a_peer_is_found_by_ipv4_or_ipv6_in_either_order(String host, String listensOn) {
+        peer = await(vertx.createHttpServer().requestHandler(peer.requestHandler()).listen(FreePorts.some(1).get(0), listensOn));
+
+        assertThat(await(call(host, TOPOLOGY, PATIENCE)).body().toString()).startsWith(host);
+        assertThat(await(call(host, PING, PATIENCE)).body().toString()).startsWith(host);
+    }
+
+    @Test
+    @NeedsLoopbackAliases
+    void an_address_that_accepts_and_hangs_up_is_left() {
+        await(vertx.createHttpServer().requestHandler(request -> request.connection().close()).listen(peer.actualPort(), "127.0.0.7"));
+
+        failure(call("service.example", PING, PATIENCE), Throwable.class);
+
+        assertThat(await(call("service.example", PING, PATIENCE)).status()).isEqualTo(200);
     }
 
     @Test

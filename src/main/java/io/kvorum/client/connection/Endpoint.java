@@ -1,5 +1,6 @@
 package io.kvorum.client.connection;
 
+import io.kvorum.runtime.dns.AddressCache.Target;
 import io.vertx.core.http.RequestOptions;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -67,6 +68,11 @@ public record Endpoint(boolean ssl, String host, int port, String prefix) {
     /** Masks the parts of a URL in which people put passwords and tokens. */
     public static String withoutSecrets(String text) {
         return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).+", "$1***");
+    }
+
+    /** The key of this endpoint's addresses in the DNS cache. */
+    public Target target() {
+        return new Target(host, port);
     }
 
     /** Returns new options for a request to this endpoint, which still lack the URI. */

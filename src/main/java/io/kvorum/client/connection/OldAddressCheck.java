@@ -71,7 +71,7 @@ public final class OldAddressCheck {
 
     private void check(Server server) {
         addresses
-                .of(server.endpoint().host(), INTERVAL_MILLIS)
+                .of(server.endpoint().target(), INTERVAL_MILLIS)
                 .compose(found -> found.contains(server.address().host())
                         ? Future.succeededFuture()
                         : askHealth.apply(server.endpoint(), server.address()).mapEmpty())

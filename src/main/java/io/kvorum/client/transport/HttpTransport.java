@@ -588,7 +588,7 @@ public final class HttpTransport {
             healthChecks.retain(inUse);
             probe.retain(inUse);
             pooled.keySet().retainAll(inUse);
-            addresses.retain(all.stream().map(Endpoint::host).collect(Collectors.toSet()));
+            addresses.retain(all.stream().map(Endpoint::target).collect(Collectors.toSet()));
             if (batchContext != null) {
                 batchContext.runOnContext(now -> outboxes.retain(inUse));
             }

@@ -1,5 +1,6 @@
 package io.kvorum.runtime.dns;
 
+import io.vertx.core.http.RequestOptions;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.VertxContexts;
@@ -38,7 +39,14 @@ public final class AddressCache {
     /** After an idle period, how long calls wait for a fresh lookup before trying the old addresses. */
     private final long graceNanos;
 
-    private final Map<String, Host> hosts = new HashMap<>();
+    private final Map<Target, Host> hosts = new HashMap<>();
+
+    /** A host name and a port. Each port has its own order of addresses, so a dead node does not affect others on its host. */
+    public record Target(String name, int port) {
+        public static Target of(RequestOptions options) {
+            return new Target(options.getHost(), options.getPort());
+        }
+    }
 
     private static final class Host {
         private final Set<Promise<List<String>>> waiting = new LinkedHashSet<>();
@@ -90,16 +98,17 @@ public final class AddressCache {
     }
 
     /**
-     * The addresses of a name, the most promising first.
+     * The addresses of a name, the most promising first. IPv6 addresses have brackets.
      *
      * @return completes within {@code patienceMillis}, and fails only if no address is known by then
      */
-    public Future<List<String>> of(String name, long patienceMillis) {
+    public Future<List<String>> of(Target target, long patienceMillis) {
+        String name = target.name();
         Host host;
         boolean isDue;
         Future<List<String>> result;
         synchronized (this) {
-            host = hosts.computeIfAbsent(name, first -> new Host());
+            host = hosts.computeIfAbsent(target, first -> new Host());
             long now = nanoTime.getAsLong();
             long age = now - host.answeredNanos;
             isDue = !host.isLookingUp && (host.addresses.isEmpty() || age >= refreshNanos);
@@ -132,7 +141,13 @@ public final class AddressCache {
         return waiter.future().andThen(told -> timer.cancel());
     }
 
-    private void answered(Host host, List<String> found, Throwable failure) {
+    /** Vert.x takes an IPv6 address only in brackets, and without a zone such as {@code %lo0}. */
+    private static String asUrlHost(String address) {
+        return address.contains(":") ? "[" + address.replaceFirst("%.*", "") + "]" : address;
+    }
+
+    private void answered(Host host, List<String> answer, Throwable failure) {
+        List<String> found = answer.stream().map(AddressCache::asUrlHost).toList();
         List<Promise<List<String>>> waiters;
         synchronized (this) {
             if (!found.isEmpty()) {
@@ -163,13 +178,13 @@ public final class AddressCache {
     }
 
     /** Evicts the names that are no longer in use. */
-    public synchronized void retain(Set<String> inUse) {
+    public synchronized void retain(Set<Target> inUse) {
         hosts.keySet().retainAll(inUse);
     }
 
     /** Moves an address to the end of the name's list, because the intended node did not respond there. */
-    public synchronized void tryLast(String name, String address) {
-        Host host = hosts.get(name);
+    public synchronized void tryLast(Target target, String address) {
+        Host host = hosts.get(target);
         if (host == null) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.kvorum.runtime.dns;
 
+import java.util.concurrent.TimeUnit;
 import io.kvorum.port.Names;
 import io.netty.resolver.DefaultAddressResolverGroup;
 import io.vertx.core.Closeable;
@@ -14,15 +15,19 @@ import java.util.function.Consumer;
 
 /**
  * Resolves names with the settings of a Vert.x instance, but bypasses its cache. Docker's DNS records live for ten minutes, although a
- * container may move at any time.
+ * container may move at any time. The JDK's resolver supplies what that of Vert.x misses.
  *
  * <p>Callable on any context. Callbacks run outside any context, because a blocked worker would withhold the result from all other callers.
  */
 public final class FreshNames implements Names {
     private static final int HOSTS_REFRESH_NANOS = 1_000_000_000;
 
+    /** How long one resolver's answer waits for the other's. */
+    private static final long MERGE_DELAY_MILLIS = 100;
+
     private final VertxInternal vertx;
-    private final Names system = new SystemNames("kvorum-client-names", Runnable::run);
+    private final SystemNames system = new SystemNames("kvorum-client-names", Runnable::run);
+    private final Names merged = new MergedNames(this::askVertx, system, this::afterDelay);
 
     /** A field, because Vert.x refers to its close hooks only weakly. */
     private final Closeable closeHook;
@@ -43,14 +48,29 @@ public final class FreshNames implements Names {
         (context == null ? this.vertx.closeFuture() : context.closeFuture()).add(closeHook);
     }
 
-    /** @throws IllegalStateException after {@link #close} */
     @Override
     public void lookUp(String name, Consumer<List<String>> found, Consumer<Throwable> failed) {
-        if (vertx.nameResolver().nettyAddressResolverGroup() instanceof DefaultAddressResolverGroup) {
-            // With its DNS resolver disabled, Vert.x would ask the JDK on the event loop, and block it.
+        if (VertxNames.isResolverDisabled(vertx)) {
             system.lookUp(name, found, failed);
-            return;
+        } else if (hasOwnDns()) {
+            askVertx(name, found, unknown -> system.lookUp(name, found, again -> failed.accept(unknown)));
+        } else {
+            merged.lookUp(name, found, failed);
         }
+    }
+
+    /** Whether the application has chosen name servers or search domains. Their answer counts, however slow it is. */
+    private boolean hasOwnDns() {
+        AddressResolverOptions options = vertx.nameResolver().options();
+        return options.getServers() != null || options.getSearchDomains() != null;
+    }
+
+    private void afterDelay(Runnable task) {
+        var unused = vertx.getOrCreateContext().nettyEventLoop().schedule(task, MERGE_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** @throws IllegalStateException after {@link #close} */
+    private void askVertx(String name, Consumer<List<String>> found, Consumer<Throwable> failed) {
         var lookup = resolver()
                 .nettyAddressResolverGroup()
                 .getResolver(vertx.getOrCreateContext().nettyEventLoop())
@@ -84,11 +104,12 @@ public final class FreshNames implements Names {
         return resolver;
     }
 
-    /** Frees the sockets. Closing twice is harmless. */
+    /** Frees the sockets and threads. Closing twice is harmless. */
     public synchronized void close() {
         if (!closed && resolver != null) {
             resolver.close();
         }
+        system.close();
         closed = true;
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.runtime.dns;
 
+import java.util.concurrent.RejectedExecutionException;
 import io.kvorum.port.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,7 +20,6 @@ public final class SystemNames implements Names {
     private static final int IDLE_SECONDS = 5;
 
     private final Consumer<Runnable> loop;
-    /** Needs no shutdown, because idle threads exit. */
     private final ThreadPoolExecutor threads;
 
     /**
@@ -40,10 +40,15 @@ public final class SystemNames implements Names {
     public void lookUp(String name, Consumer<List<String>> found, Consumer<Throwable> failed) {
         try {
             threads.execute(() -> resolve(name, found, failed));
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | RejectedExecutionException e) {
             // The thread limit may have been reached, as in a container. The caller still needs a callback.
             failed.accept(e);
         }
+    }
+
+    /** Ends idle threads now instead of after a few seconds. Later lookups fail. */
+    void close() {
+        threads.shutdown();
     }
 
     private void resolve(String name, Consumer<List<String>> found, Consumer<Throwable> failed) {

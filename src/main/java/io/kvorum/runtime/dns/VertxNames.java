@@ -1,5 +1,6 @@
 package io.kvorum.runtime.dns;
 
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.kvorum.port.Names;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -17,8 +18,17 @@ public final class VertxNames implements Names {
         this.vertx = (VertxInternal) vertx;
     }
 
+    /** Whether Vert.x has its DNS resolver disabled. It would then ask the JDK on the event loop, and block it. */
+    static boolean isResolverDisabled(VertxInternal vertx) {
+        return vertx.nameResolver().nettyAddressResolverGroup() instanceof DefaultAddressResolverGroup;
+    }
+
     @Override
     public void lookUp(String name, Consumer<List<String>> found, Consumer<Throwable> failed) {
+        if (isResolverDisabled(vertx)) {
+            system.lookUp(name, found, failed);
+            return;
+        }
         system.lookUp(name, found, unknown -> vertx.nameResolver().resolveAll(name, answer -> {
             if (answer.succeeded()) {
                 found.accept(answer.result().stream()

@@ -4,6 +4,8 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import io.kvorum.port.Names;
 import io.kvorum.runtime.dns.AddressCache;
 import io.kvorum.testing.FreePorts;
@@ -32,15 +34,17 @@ class ConnectorTest {
             .requestHandler(request -> request.response().end(request.getHeader("Host")))
             .listen(FreePorts.some(1).get(0), "127.0.0.9"));
 
+    private final ManualClock clock = new ManualClock();
+    private AddressCache cache;
+
     @BeforeAll
     static void shareVertx(Vertx provided) {
         vertx = provided;
     }
 
     private Future<HttpClientRequest> request(String... addresses) {
-        ManualClock clock = new ManualClock();
         Names names = (name, found, failed) -> found.accept(List.of(addresses));
-        AddressCache cache = AddressCache.forClient(vertx, names, clock::nanoTime, new ManualScheduler(clock));
+        cache = AddressCache.forClient(vertx, names, clock::nanoTime, new ManualScheduler(clock));
         Connector connector = new Connector(vertx.createHttpClient(), cache, clock::nanoTime);
         return connector.request(new RequestOptions()
                 .setHost("localhost")
@@ -50,16 +54,32 @@ class ConnectorTest {
 
     @Test
     void a_server_is_found_at_any_address_of_its_name() {
-        String host = await(request("127.0.0.1", "127.0.0.8", "127.0.0.9")
+        String host = await(request("127.0.0.1", "0:0:0:0:0:0:0:1", "127.0.0.8", "127.0.0.9")
                         // In one step on the event loop, or the body may pass before anybody asks for it.
                         .compose(request -> request.send().compose(response -> response.body())))
                 .toString();
         assertThat(host).isEqualTo("localhost:" + server.actualPort());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 127.0.0.9", "200, 127.0.0.8"})
+    void an_abandoned_request_counts_against_its_address_only_after_a_wait(long waitedMillis, String first) {
+        failure(
+                Future.future(abandoned -> vertx.runOnContext(now -> request("127.0.0.9", "127.0.0.8")
+                        .compose(request -> {
+                            clock.advance(waitedMillis);
+                            request.exceptionHandler(expected -> {}).reset();
+                            return request.response();
+                        })
+                        .onFailure(abandoned::fail))),
+                Throwable.class);
+
+        assertThat(await(cache.of(new AddressCache.Target("localhost", server.actualPort()), 1))).startsWith(first);
+    }
+
     @Test
     void a_name_where_nobody_is_says_so() {
-        assertThat(failure(request("127.0.0.1", "127.0.0.8"), ConnectException.class))
+        assertThat(failure(request("127.0.0.1", "0:0:0:0:0:0:0:1"), ConnectException.class))
                 .hasMessageContaining(SystemMessages.connectionRefused());
     }
 }

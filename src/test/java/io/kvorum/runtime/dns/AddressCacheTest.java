@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 class AddressCacheTest {
-    private static final String NAME = "kv1";
+    private static final AddressCache.Target NAME = new AddressCache.Target("kv1", 8080);
     private static final long PATIENCE = 1_000;
 
     private final ManualClock clock = new ManualClock();
