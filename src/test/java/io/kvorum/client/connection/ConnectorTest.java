@@ -67,7 +67,7 @@ class ConnectorTest {
         failure(
                 Future.future(abandoned -> vertx.runOnContext(now -> request("127.0.0.9", "127.0.0.8")
                         .compose(request -> {
-                            clock.advance(waitedMillis);
+                            clock.advanceMillis(waitedMillis);
                             request.exceptionHandler(expected -> {}).reset();
                             return request.response();
                         })

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 class AddressCacheTest {
-    private static final AddressCache.Target NAME = new AddressCache.Target("kv1", 8080);
+    private static final AddressCache.Target TARGET = new AddressCache.Target("kv1", 8080);
     private static final long PATIENCE = 1_000;
 
     private final ManualClock clock = new ManualClock();
@@ -32,7 +32,7 @@ class AddressCacheTest {
     private record Lookup(Consumer<List<String>> found, Consumer<Throwable> failed) {}
 
     private Future<List<String>> ask() {
-        return cache.of(NAME, PATIENCE);
+        return cache.of(TARGET, PATIENCE);
     }
 
     private void answer(String... addresses) {
@@ -62,7 +62,7 @@ class AddressCacheTest {
     void a_name_server_that_keeps_silent_costs_the_first_call_its_time_and_later_ones_nothing() {
         Future<List<String>> first = ask();
         pass(PATIENCE);
-        assertThat(first.cause()).isInstanceOf(UnknownHostException.class).hasMessageContaining(NAME);
+        assertThat(first.cause()).isInstanceOf(UnknownHostException.class).hasMessageContaining(TARGET.name());
         answer("10.0.0.1");
         pass(3_600_000);
         assertThat(ask().result()).containsExactly("10.0.0.1");
@@ -78,7 +78,7 @@ class AddressCacheTest {
         answer("10.0.0.1");
         pass(2_000);
         ask();
-        lookups.remove().failed().accept(new UnknownHostException(NAME));
+        lookups.remove().failed().accept(new UnknownHostException(TARGET.name()));
         assertThat(ask().result()).containsExactly("10.0.0.1");
         assertThat(lookups).isEmpty();
     }
@@ -86,7 +86,7 @@ class AddressCacheTest {
     @Test
     void a_name_that_led_nowhere_is_looked_up_again_at_once() {
         Future<List<String>> tooEarly = ask();
-        lookups.remove().failed().accept(new UnknownHostException(NAME));
+        lookups.remove().failed().accept(new UnknownHostException(TARGET.name()));
         assertThat(tooEarly.failed()).isTrue();
         Future<List<String>> next = ask();
         answer("10.0.0.1");
@@ -110,7 +110,7 @@ class AddressCacheTest {
     void an_address_where_nobody_was_is_tried_last_also_after_the_next_lookup() {
         ask();
         answer("10.0.0.1", "10.0.0.2");
-        cache.tryLast(NAME, "10.0.0.1");
+        cache.tryLast(TARGET, "10.0.0.1");
         assertThat(ask().result()).containsExactly("10.0.0.2", "10.0.0.1");
         pass(2_000);
         ask();
@@ -120,7 +120,7 @@ class AddressCacheTest {
 
     @Test
     void a_host_that_was_never_looked_up_has_no_order_to_change() {
-        cache.tryLast(NAME, "10.0.0.1");
+        cache.tryLast(TARGET, "10.0.0.1");
         Future<List<String>> first = ask();
         answer("10.0.0.1", "10.0.0.2");
         assertThat(first.result()).containsExactly("10.0.0.1", "10.0.0.2");
@@ -133,7 +133,7 @@ class AddressCacheTest {
         Future<List<String>> first = ask();
         answer("a", "b", "c");
         assertThat(await(first)).containsExactly("a", "b", "c");
-        cache.tryLast(NAME, "a");
+        cache.tryLast(TARGET, "a");
         pass(1_000);
         assertThat(ask().result()).containsExactly("b", "c", "a");
         answer("d", "a", "c");

@@ -46,7 +46,7 @@ class AddressFallbackTest {
                 throw unchecked;
             }
             if (failure instanceof TimeoutException) {
-                clock.advance(options.getConnectTimeout());
+                clock.advanceMillis(options.getConnectTimeout());
             }
             return failure == null ? Future.succeededFuture(address) : Future.failedFuture(failure);
         });
