@@ -1,8 +1,5 @@
 package io.kvorum.peer;
 
-import io.kvorum.runtime.dns.AddressCache.Target;
-import io.kvorum.runtime.dns.AddressFallback;
-import java.net.SocketException;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Names;
@@ -12,6 +9,8 @@ import io.kvorum.protocol.PeerCalls;
 import io.kvorum.runtime.VertxNetty;
 import io.kvorum.runtime.WebRequests;
 import io.kvorum.runtime.dns.AddressCache;
+import io.kvorum.runtime.dns.AddressCache.Target;
+import io.kvorum.runtime.dns.AddressFallback;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -26,8 +25,7 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
 import java.net.ConnectException;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.net.SocketException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -65,7 +63,8 @@ public final class HttpWire implements Wire, AutoCloseable {
         this.client = client;
         this.forwards = forwards;
         this.addresses = AddressCache.forPeers(names, clock::nanoTime, scheduler);
-        this.fallback = AddressFallback.forPeers(addresses, clock::nanoTime, TlsFailures.HandshakeException.class::isInstance);
+        this.fallback =
+                AddressFallback.forPeers(addresses, clock::nanoTime, TlsFailures.HandshakeException.class::isInstance);
     }
 
     /** Creates a transport without TLS. */
@@ -122,8 +121,9 @@ public final class HttpWire implements Wire, AutoCloseable {
     private Future<Reply> byWebClient(Call call, RequestOptions options) {
         // Web Client's response does not expose its connection, which may be closed by the time the body has arrived.
         AtomicBoolean isCertified = new AtomicBoolean();
-        Function<RequestOptions, Future<HttpClientRequest>> connect = asked -> connect(call, asked)
-                .onSuccess(request -> request.response().onSuccess(response -> isCertified.set(isCertified(call, response))));
+        Function<RequestOptions, Future<HttpClientRequest>> connect =
+                asked -> connect(call, asked).onSuccess(request -> request.response()
+                        .onSuccess(response -> isCertified.set(isCertified(call, response))));
         return WebRequests.send(client, connect, options, call.body(), MAX_DISCOVERY_BYTES)
                 .map(response ->
                         new HttpReply(response.statusCode(), response.headers(), response.body(), isCertified.get()));

@@ -40,7 +40,10 @@ class DualStackNodesTest {
 
     @AfterEach
     void stop() {
-        await(Future.join(nodes.stream().filter(Future::succeeded).map(node -> node.result().stop()).toList()));
+        await(Future.join(nodes.stream()
+                .filter(Future::succeeded)
+                .map(node -> node.result().stop())
+                .toList()));
         await(vertx.close());
     }
 
@@ -69,7 +72,8 @@ class DualStackNodesTest {
     }
 
     private void start(String id, String host, String advertised, String cluster) {
-        TestAuthority.Issued certificate = authority.node(id, names -> names.addSanDnsName("localhost").addSanIpAddress("::1"));
+        TestAuthority.Issued certificate =
+                authority.node(id, names -> names.addSanDnsName("localhost").addSanIpAddress("::1"));
         List<String> settings = new ArrayList<>(authority.settings("required", certificate));
         settings.addAll(List.of(
                 "node.id=" + id,

@@ -4,11 +4,11 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.NeedsIpv6;
-import io.kvorum.testing.FreePorts;
 import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.runtime.SystemClock;
 import io.kvorum.runtime.VertxScheduler;
+import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.NeedsIpv6;
 import io.kvorum.testing.NeedsLoopbackAliases;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Context;
@@ -209,7 +209,9 @@ class HttpWireTest {
     @CsvSource({"ipv6.example, ::1", "ipv4-first.example, ::1", "ipv6-first.example, 127.0.0.1", "[::1], ::1"})
     @NeedsIpv6
     void a_peer_is_found_by_ipv4_or_ipv6_in_either_order(String host, String listensOn) {
-        peer = await(vertx.createHttpServer().requestHandler(peer.requestHandler()).listen(FreePorts.some(1).get(0), listensOn));
+        peer = await(vertx.createHttpServer()
+                .requestHandler(peer.requestHandler())
+                .listen(FreePorts.some(1).get(0), listensOn));
 
         assertThat(await(call(host, TOPOLOGY, PATIENCE)).body().toString()).startsWith(host);
         assertThat(await(call(host, PING, PATIENCE)).body().toString()).startsWith(host);
@@ -218,7 +220,9 @@ class HttpWireTest {
     @Test
     @NeedsLoopbackAliases
     void an_address_that_accepts_and_hangs_up_is_left() {
-        await(vertx.createHttpServer().requestHandler(request -> request.connection().close()).listen(peer.actualPort(), "127.0.0.7"));
+        await(vertx.createHttpServer()
+                .requestHandler(request -> request.connection().close())
+                .listen(peer.actualPort(), "127.0.0.7"));
 
         failure(call("service.example", PING, PATIENCE), Throwable.class);
 

@@ -3,6 +3,7 @@ package io.kvorum.testing;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
@@ -18,7 +19,7 @@ public @interface NeedsIpv6 {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             try (Socket socket = new Socket()) {
-                socket.bind(new InetSocketAddress("::1", 0));
+                socket.bind(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 0));
                 return ConditionEvaluationResult.enabled("::1 is local");
             } catch (IOException e) {
                 return ConditionEvaluationResult.disabled("The test needs IPv6 on loopback: " + e);

@@ -1,5 +1,6 @@
 package io.kvorum.cli.warmup;
 
+import io.kvorum.config.Address;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.SystemClock;
@@ -7,7 +8,6 @@ import io.kvorum.runtime.VertxScheduler;
 import io.kvorum.runtime.dns.AddressCache;
 import io.kvorum.runtime.dns.AddressFallback;
 import io.kvorum.runtime.dns.SystemNames;
-import io.kvorum.config.Address;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -32,14 +32,16 @@ final class PeerProbes {
         this.client = vertx.createHttpClient();
         Clock clock = new SystemClock();
         this.loop = new VertxScheduler(vertx, vertx.getOrCreateContext(), clock);
-        AddressCache cache = AddressCache.forPeers(new SystemNames("kvorum-probe-names", loop::soon), clock::nanoTime, loop);
+        AddressCache cache =
+                AddressCache.forPeers(new SystemNames("kvorum-probe-names", loop::soon), clock::nanoTime, loop);
         this.fallback = AddressFallback.forPeers(cache, clock::nanoTime, failure -> false);
         this.peers = addresses.stream().map(Address::parse).toList();
     }
 
     /** Fails as soon as one member is not usable, and names it. */
     Future<?> allUsable() {
-        return Future.future(onLoop -> loop.soon(onLoop::complete)).compose(now -> Future.all(peers.stream().map(this::probe).toList()));
+        return Future.future(onLoop -> loop.soon(onLoop::complete))
+                .compose(now -> Future.all(peers.stream().map(this::probe).toList()));
     }
 
     /** Repeats {@link #allUsable} until it fails or Vert.x closes. */

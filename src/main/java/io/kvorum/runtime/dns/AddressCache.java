@@ -1,6 +1,5 @@
 package io.kvorum.runtime.dns;
 
-import io.vertx.core.http.RequestOptions;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.runtime.VertxContexts;
@@ -8,6 +7,7 @@ import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.RequestOptions;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;

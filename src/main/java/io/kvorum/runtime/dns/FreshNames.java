@@ -1,8 +1,6 @@
 package io.kvorum.runtime.dns;
 
-import java.util.concurrent.TimeUnit;
 import io.kvorum.port.Names;
-import io.netty.resolver.DefaultAddressResolverGroup;
 import io.vertx.core.Closeable;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.AddressResolverOptions;
@@ -11,6 +9,7 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.resolver.NameResolver;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -66,7 +65,8 @@ public final class FreshNames implements Names {
     }
 
     private void afterDelay(Runnable task) {
-        var unused = vertx.getOrCreateContext().nettyEventLoop().schedule(task, MERGE_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        var unused =
+                vertx.getOrCreateContext().nettyEventLoop().schedule(task, MERGE_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** @throws IllegalStateException after {@link #close} */

@@ -1,11 +1,11 @@
 package io.kvorum.runtime.dns;
 
-import java.util.concurrent.RejectedExecutionException;
 import io.kvorum.port.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

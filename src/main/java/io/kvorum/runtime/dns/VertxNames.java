@@ -1,7 +1,7 @@
 package io.kvorum.runtime.dns;
 
-import io.netty.resolver.DefaultAddressResolverGroup;
 import io.kvorum.port.Names;
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;

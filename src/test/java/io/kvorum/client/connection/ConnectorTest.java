@@ -4,8 +4,6 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.kvorum.port.Names;
 import io.kvorum.runtime.dns.AddressCache;
 import io.kvorum.testing.FreePorts;
@@ -24,6 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(VertxExtension.class)
 @NeedsLoopbackAliases
@@ -74,7 +74,8 @@ class ConnectorTest {
                         .onFailure(abandoned::fail))),
                 Throwable.class);
 
-        assertThat(await(cache.of(new AddressCache.Target("localhost", server.actualPort()), 1))).startsWith(first);
+        assertThat(await(cache.of(new AddressCache.Target("localhost", server.actualPort()), 1)))
+                .startsWith(first);
     }
 
     @Test

@@ -30,7 +30,8 @@ class AddressFallbackTest {
     private final List<Long> timeouts = new ArrayList<>();
     private List<String> addresses = List.of(IPV4, "::1");
     private final AddressFallback fallback = AddressFallback.forPeers(
-            AddressCache.forPeers((name, found, failed) -> found.accept(addresses), clock::nanoTime, new ManualScheduler(clock)),
+            AddressCache.forPeers(
+                    (name, found, failed) -> found.accept(addresses), clock::nanoTime, new ManualScheduler(clock)),
             clock::nanoTime,
             badCertificate::equals);
 
@@ -54,7 +55,8 @@ class AddressFallbackTest {
 
     @Test
     void an_address_that_throws_is_tried_last_from_then_on() {
-        assertThat(connect(80, Map.of(IPV4, new IllegalArgumentException())).result()).isEqualTo(IPV6);
+        assertThat(connect(80, Map.of(IPV4, new IllegalArgumentException())).result())
+                .isEqualTo(IPV6);
         assertThat(connect(80, Map.of()).result()).isEqualTo(IPV6);
         assertThat(connect(80, Map.of(IPV6, refused)).result()).isEqualTo(IPV4);
     }
@@ -88,16 +90,21 @@ class AddressFallbackTest {
     void the_most_telling_failure_is_reported_in_either_order(String first, String second) {
         addresses = List.of(first, second);
 
-        assertThat(connect(80, Map.of(IPV4, badCertificate, IPV6, refused)).cause()).isSameAs(badCertificate);
-        assertThat(connect(80, Map.of(IPV4, refused, IPV6, badCertificate)).cause()).isSameAs(badCertificate);
-        assertThat(connect(80, Map.of(IPV4, refused, IPV6, new SocketException("unreachable"))).cause()).isSameAs(refused);
+        assertThat(connect(80, Map.of(IPV4, badCertificate, IPV6, refused)).cause())
+                .isSameAs(badCertificate);
+        assertThat(connect(80, Map.of(IPV4, refused, IPV6, badCertificate)).cause())
+                .isSameAs(badCertificate);
+        assertThat(connect(80, Map.of(IPV4, refused, IPV6, new SocketException("unreachable")))
+                        .cause())
+                .isSameAs(refused);
     }
 
     @Test
     void a_jvm_without_ipv6_says_so() {
         addresses = List.of("::1");
 
-        assertThat(connect(80, Map.of(IPV6, new UnsupportedAddressTypeException())).cause())
+        assertThat(connect(80, Map.of(IPV6, new UnsupportedAddressTypeException()))
+                        .cause())
                 .isInstanceOf(ConnectException.class)
                 .hasMessage("its address is [::1], but this JVM has no IPv6");
     }

@@ -25,7 +25,8 @@ class FreshNamesTest {
 
     @Test
     void a_name_that_the_name_server_of_vertx_does_not_know_is_resolved_by_the_jdk() {
-        AddressResolverOptions deadServer = new AddressResolverOptions().addServer("127.0.0.1:1").setQueryTimeout(1);
+        AddressResolverOptions deadServer =
+                new AddressResolverOptions().addServer("127.0.0.1:1").setQueryTimeout(1);
 
         // Only the JDK understands this short form, and it needs no hosts file for it.
         assertThat(lookUp("127.1", deadServer)).containsExactly("127.0.0.1");
@@ -33,7 +34,8 @@ class FreshNamesTest {
 
     @Test
     void a_name_that_the_application_has_overridden_gets_no_address_from_the_jdk() {
-        AddressResolverOptions overridden = new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.5 localhost\n"));
+        AddressResolverOptions overridden =
+                new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.5 localhost\n"));
 
         assertThat(lookUp("localhost", overridden)).containsExactly("127.0.0.5");
     }

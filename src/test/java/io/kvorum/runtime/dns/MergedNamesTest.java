@@ -35,7 +35,8 @@ class MergedNamesTest {
         "10.0.0.1, 10.0.0.1 10.0.0.2, 10.0.0.1",
         "10.0.0.2, 10.0.0.1 ::1, 10.0.0.2"
     })
-    void the_system_adds_the_missing_family_only_if_both_mean_the_same_host(String vertx, String system, String merged) {
+    void the_system_adds_the_missing_family_only_if_both_mean_the_same_host(
+            String vertx, String system, String merged) {
         Future<List<String>> result = lookUp();
         ofVertx.complete(List.of(vertx));
         ofSystem.complete(List.of(system.split(" ")));
