@@ -34,7 +34,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests end before it pays to compile their code well, and none waits for a collection: a third less processor time.
          Planted bugs load the program a hundred times, and such a JVM has only 48 MB for compiled code unless told otherwise. -->
-    <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests with these tags run in CI and in the profile `proof`. src/test/README.md explains them. -->
     <excludedGroups>medium,seeds,deploy,long,released</excludedGroups>
     <!-- Classes side by side, in processes that share nothing. Tests of nodes wait much, so three keep two cores busy. -->
@@ -518,7 +518,7 @@
       <properties>
         <excludedGroups/>
         <!-- For minutes of the same work it pays to compile it well. -->
-        <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true</proof.jvm>
+        <proof.jvm>-Xms1g -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED</proof.jvm>
         <it.forks>1</it.forks>
         <maven.source.skip>true</maven.source.skip>
       </properties>
