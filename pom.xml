@@ -56,8 +56,6 @@
     <micrometer.version>1.18.1</micrometer.version>
     <hash4j.version>0.31.0</hash4j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- Without a classifier the jar has the native code of all systems. -->
-    <rocksdb.classifier/>
     <fastcsv.version>4.4.0</fastcsv.version>
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>
@@ -408,21 +406,6 @@
   </build>
 
   <profiles>
-    <!-- RocksDB for 64-bit Linux with glibc is a third of the download. `-P-linux` builds with that for all systems. -->
-    <profile>
-      <id>linux</id>
-      <activation>
-        <os>
-          <name>linux</name>
-        </os>
-        <file>
-          <missing>/etc/alpine-release</missing>
-        </file>
-      </activation>
-      <properties>
-        <rocksdb.classifier>linux64</rocksdb.classifier>
-      </properties>
-    </profile>
     <!-- Format, Error Prone, warnings as errors and Javadoc: `mvn clean verify -Plint -DskipTests`. They take longer than the compiler. -->
     <profile>
       <id>lint</id>

@@ -56,7 +56,6 @@
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
-      <classifier>${rocksdb.classifier}</classifier>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -232,7 +232,6 @@
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
-      <classifier>${rocksdb.classifier}</classifier>
       <optional>true</optional>
     </dependency>
     <!-- The libraries of the console. -->
@@ -476,7 +475,6 @@
                   <groupId>org.rocksdb</groupId>
                   <artifactId>rocksdbjni</artifactId>
                   <version>${rocksdb.version}</version>
-                  <classifier>${rocksdb.classifier}</classifier>
                   <destFileName>rocksdbjni.jar</destFileName>
                   <overWrite>true</overWrite>
                 </artifactItem>
