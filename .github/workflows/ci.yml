@@ -16,12 +16,16 @@ concurrency:
 
 jobs:
   verify:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
+        java: [17]
+        include:
+          - os: ubuntu-24.04
+            java: 25
     steps:
       - uses: actions/checkout@v5
         with:
