@@ -482,6 +482,25 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
+          <!-- The fat jar gets this file under another name. A relocation would make Shade rewrite every class. -->
+          <execution>
+            <id>boringssl-licence</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-tcnative-boringssl-static</artifactId>
+                  <classifier>linux-x86_64</classifier>
+                  <includes>META-INF/license/LICENSE.boringssl.txt</includes>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/boringssl</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- The fat jar, target/kvorum.jar: the server and the command line. Applications depend on the thin one. -->
@@ -514,6 +533,13 @@
                     <include>**/dist/uPlot.iife.min.js</include>
                     <include>**/dist/uPlot.min.css</include>
                   </includes>
+                </filter>
+                <!-- Where case is ignored, this folder collides with META-INF/LICENSE. It has BoringSSL's licence and Apache-2.0. -->
+                <filter>
+                  <artifact>io.netty:netty-tcnative-boringssl-static</artifact>
+                  <excludes>
+                    <exclude>META-INF/license/**</exclude>
+                  </excludes>
                 </filter>
                 <filter>
                   <!-- The same licences come with that for x86_64. -->
@@ -567,6 +593,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>${kvorum.root}/LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE.boringssl.txt</resource>
+                  <file>${project.build.directory}/boringssl/META-INF/license/LICENSE.boringssl.txt</file>
                 </transformer>
                 <!-- That of Logback, which brings no text of it. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
