@@ -68,7 +68,7 @@
   <fileSets>
     <!-- Under the path that the alerts and units name. -->
     <fileSet>
-      <directory>${kvorum.root}/src/docs</directory>
+      <directory>${project.build.directory}/manual</directory>
       <outputDirectory>src/docs</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
