@@ -157,6 +157,15 @@
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+          <configuration>
+            <!-- Most repositories accept a version only once, so a failed build must upload nothing. -->
+            <deployAtEnd>true</deployAtEnd>
+          </configuration>
+        </plugin>
         <!-- `mvn spotless:apply` looks the plugin up in each module. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

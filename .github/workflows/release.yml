@@ -34,6 +34,12 @@ jobs:
             exit 1
           fi
       - run: mvn -B -Prelease -Dmaven.test.skip=true verify
+      - name: Add the libraries
+        working-directory: target
+        run: |
+          version="${GITHUB_REF_NAME#v}"
+          cp ../src/modules/*/target/kvorum-*-"$version".jar .
+          sha256sum kvorum*-"$version".jar >>SHA256SUMS
       - name: Draft the release
         working-directory: target
         env:
