@@ -415,6 +415,42 @@
   </build>
 
   <profiles>
+    <!-- Compiles only the edited files, and not those that use them: `mvn test -Pquick -pl :kvorum -Dtest=HistoryTest`. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Without the compiler's list of sources, the next ordinary build compiles everything. It would otherwise see no change. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>source-list</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Format, Error Prone, warnings as errors and Javadoc: `mvn clean verify -Plint -DskipTests`. They take longer than the compiler. -->
     <profile>
       <id>lint</id>
