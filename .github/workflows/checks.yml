@@ -46,7 +46,7 @@ jobs:
         env:
           ARGUMENTS: ${{ inputs.full && 'full' || '' }} ${{ matrix.steps }}
           CI_KEEP_GOING: 1
-          CI_BASE: ${{ github.event.pull_request.base.sha }}
+          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
           read -ra arguments <<<"$ARGUMENTS"
           sudo --preserve-env=CI,CI_BASE,CI_KEEP_GOING,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * {@code -Dmutant=name} plants that one only, or all whose names fit that pattern. Each check that noticed must pass on the real code.
  * {@code -Dmutant.from=S} looks from that seed on instead of trying the seed first that is known to find it; from 1 on it
  * must be that seed that finds it. {@code -Dmutant.sample=N -Dmutant.changed=FILE} plants a {@link MutantSample}, with the changed
- * files that FILE lists.
+ * files that FILE lists, the most recent first.
  */
 @Tag("long")
 @Tag("mutants")
@@ -135,9 +135,7 @@ class MutantIT {
         Long number = Long.getLong("mutant.sample");
         if (number != null) {
             List<String> changed = Files.readAllLines(Path.of(System.getProperty("mutant.changed")));
-            return Mutants.ALL.stream()
-                    .filter(new MutantSample(number, Set.copyOf(changed))::contains)
-                    .toList();
+            return new MutantSample(number, changed).of(Mutants.ALL);
         }
         String only = System.getProperty("mutant");
         List<Mutant> chosen = Mutants.ALL.stream()

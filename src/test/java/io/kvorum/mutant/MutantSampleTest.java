@@ -2,34 +2,61 @@ package io.kvorum.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Set;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class MutantSampleTest {
-    private static long samplesOfTwentyWith(Mutant mutant, String... changedFiles) {
-        return LongStream.range(0, 20)
-                .filter(number -> new MutantSample(number, Set.of(changedFiles)).contains(mutant))
-                .count();
+    /** Ten in each of the classes A to J. A name begins with that of the class. */
+    private static final List<Mutant> ALL = IntStream.range(0, 100)
+            .mapToObj(number -> mutant(Character.toString('A' + number / 10), number))
+            .toList();
+
+    private static Mutant mutant(String type, int number) {
+        return Mutant.of(type + number, "It is an example.")
+                .in(type + ".java", "", "")
+                .caughtByTest(type + "Test#one_test", "it is an example");
+    }
+
+    private static List<String> sources(String classes) {
+        return classes.chars()
+                .mapToObj(type -> "src/main/java/io/kvorum/" + Character.toString(type) + ".java")
+                .toList();
+    }
+
+    private static String plantedIn(List<String> changedFiles) {
+        List<Mutant> sample = new MutantSample(1, changedFiles).of(ALL);
+        assertThat(sample).hasSize(12).doesNotHaveDuplicates();
+        return sample.stream().map(mutant -> mutant.name().substring(0, 1)).collect(Collectors.joining());
     }
 
     @Test
-    void twenty_samples_in_a_row_have_each_mutant_once() {
-        assertThat(Mutants.ALL).map(mutant -> samplesOfTwentyWith(mutant)).containsOnly(1L);
+    void mutants_whose_source_or_test_has_changed_come_first() {
+        assertThat(plantedIn(sources("C"))).startsWith("CCCCCCCCC");
+        assertThat(plantedIn(List.of("pom.xml", "src/test/java/io/kvorum/DTest.java")))
+                .startsWith("DDDDDDDDD");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "src/main/java/io/kvorum/quorum/ReplicaResponses.java, 20",
-        "src/test/java/io/kvorum/quorum/WriteTallyTest.java, 20",
-        "src/main/java/io/kvorum/version/Ballot.java, 1"
-    })
-    void every_sample_has_a_mutant_whose_source_or_test_has_changed(String changed, long samples) {
-        Mutant mutant = Mutant.of("any", "It is an example.")
-                .in("quorum/ReplicaResponses.java", "", "")
-                .caughtByTest("quorum.WriteTallyTest#one_test", "it is an example");
-        assertThat(samplesOfTwentyWith(mutant, changed)).isEqualTo(samples);
+    @Test
+    void changed_files_take_turns_and_the_most_recent_begins() {
+        assertThat(plantedIn(sources("HB"))).startsWith("HHHBBBHHH");
+        assertThat(plantedIn(sources("JIHGFEDCBA"))).startsWith("JJJIIIHHH");
+    }
+
+    @Test
+    void the_seed_decides_the_sample() {
+        assertThat(new MutantSample(1, List.of()).of(ALL))
+                .hasSize(12)
+                .isEqualTo(new MutantSample(1, List.of()).of(ALL))
+                .isNotEqualTo(new MutantSample(2, List.of()).of(ALL));
+    }
+
+    @Test
+    void every_mutant_is_planted_in_time_although_the_same_files_keep_changing() {
+        assertThat(LongStream.range(0, 500).boxed())
+                .flatMap(seed -> new MutantSample(seed, sources("ABCDE")).of(ALL))
+                .containsAll(ALL);
     }
 }
