@@ -227,6 +227,13 @@
       <artifactId>fastcsv</artifactId>
       <version>${fastcsv.version}</version>
     </dependency>
+    <!-- The command line's arguments and console on Windows. It is loaded on no other system. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <version>${jna.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- For storage.engine=disk. JNI forbids relocating it, so it lies beside the fat jar, and an application adds it itself. -->
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -546,6 +553,14 @@
                   <artifact>io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64</artifact>
                   <includes>
                     <include>META-INF/native/**</include>
+                  </includes>
+                </filter>
+                <!-- Native code for Windows only. Of JNA's two licences, Kvorum uses Apache-2.0. -->
+                <filter>
+                  <artifact>net.java.dev.jna:jna</artifact>
+                  <includes>
+                    <include>**/*.class</include>
+                    <include>com/sun/jna/win32-*/*.dll</include>
                   </includes>
                 </filter>
                 <!-- For another processor, but with the same description of itself. -->
