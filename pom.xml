@@ -404,10 +404,10 @@
               <include>src/modules/*/src/*/java/**/*.java</include>
               <include>src/examples/*/src/*/java/**/*.java</include>
             </includes>
+            <!-- It also removes unused imports. -->
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
             <importOrder/>
           </java>
         </configuration>
