@@ -1,4 +1,4 @@
-# Every step of .ci/run, in four jobs. src/docs/internals/ci.md describes the steps.
+# Every step of .ci/run, in five jobs. src/docs/internals/ci.md describes the steps.
 name: Checks
 
 on:
@@ -28,7 +28,9 @@ jobs:
           - name: processes
             steps: processes released upgrades
           - name: interfaces
-            steps: deploy chart openapi console cluster languages scenario
+            steps: deploy chart openapi console readme cluster languages scenario
+          - name: platforms
+            steps: ${{ inputs.full && 'windows localhost' || '' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -43,6 +45,7 @@ jobs:
         with:
           init-shell: none
       - name: Run the steps
+        if: ${{ matrix.steps != '' }}
         env:
           ARGUMENTS: ${{ inputs.full && 'full' || '' }} ${{ matrix.steps }}
           CI_KEEP_GOING: 1
@@ -50,7 +53,7 @@ jobs:
         run: |
           read -ra arguments <<<"$ARGUMENTS"
           sudo --preserve-env=CI,CI_BASE,CI_KEEP_GOING,JAVA_HOME env PATH="$PATH" .ci/run "${arguments[@]}"
-      - if: ${{ !cancelled() }}
+      - if: ${{ !cancelled() && matrix.steps != '' }}
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ matrix.name }}
