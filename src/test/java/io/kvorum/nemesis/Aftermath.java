@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvorum.check.Seen;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.LocalNode;
 import io.kvorum.testing.NodeApi.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class Aftermath {
     }
 
     private void writeThroughEveryNode() {
-        for (NemesisNode node : cluster.nodes()) {
+        for (LocalNode node : cluster.nodes()) {
             awaiting(
                     "a read through " + node.id(), () -> writer.read(node, LAST_KEY, Level.ALL, NemesisClient.PATIENT));
             awaiting(
@@ -58,7 +59,10 @@ final class Aftermath {
     }
 
     private static void awaiting(String what, java.util.concurrent.Callable<NemesisClient.Result> call) {
-        await(what).atMost(PATIENCE).until(call, result -> result == NemesisClient.Result.DONE);
+        await(what)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(call, result -> result == NemesisClient.Result.DONE);
     }
 
     private void readEverything() {
@@ -89,13 +93,13 @@ final class Aftermath {
     /** One read that hears of every replica makes them alike. */
     private void bringTogether(NemesisClient client, String key, Random own) {
         awaiting("a read of all replicas of " + key, () -> {
-            NemesisNode node = cluster.nodes().get(own.nextInt(cluster.nodes().size()));
+            LocalNode node = cluster.nodes().get(own.nextInt(cluster.nodes().size()));
             return client.read(node, key, Level.ALL, NemesisClient.PATIENT);
         });
         List<String> owners = owners(key);
         List<String> lines = new ArrayList<>();
         try {
-            await("replicas alike").atMost(PATIENCE).until(() -> {
+            await("replicas alike").atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
                 lines.clear();
                 owners.forEach(owner -> lines.add(held(cluster.node(owner), key)));
                 return lines.stream().distinct().count() == 1;
@@ -109,7 +113,7 @@ final class Aftermath {
                         key,
                         seen,
                         owners,
-                        cluster.nodes().stream().map(NemesisNode::id).toList());
+                        cluster.nodes().stream().map(LocalNode::id).toList());
     }
 
     private List<String> owners(String key) {
@@ -125,7 +129,7 @@ final class Aftermath {
     }
 
     /** The line of the node's own record; empty when it never heard of the key. */
-    private static String held(NemesisNode node, String key) {
+    private static String held(LocalNode node, String key) {
         Answer answer = node.api().call("GET", "/internal/fetch/" + key, null, PATIENCE);
         return switch (answer.status()) {
             case 200 -> answer.text();

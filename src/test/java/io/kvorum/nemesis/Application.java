@@ -13,13 +13,13 @@ import io.kvorum.client.KvConnection;
 import io.kvorum.client.KvMirror;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.UnknownOutcomeException;
+import io.kvorum.process.LocalNode;
+import io.kvorum.testing.Load;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /** An application without retries of its own. It makes every kind of call, checks the results, and counts the calls that fail. */
@@ -31,16 +31,17 @@ final class Application implements AutoCloseable {
     private final Cluster cluster;
     private final List<Worker> workers = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private volatile boolean stopped;
+    private final Load load = new Load(Cluster.PATIENCE);
 
     /** Starts one worker with the defaults of the Vert.x client, and one with those of the Java client. */
     Application(Cluster cluster, String name, Duration timeout) {
         this.cluster = cluster;
         KvClientOptions options = KvClientOptions.of(
-                        cluster.nodes().stream().map(NemesisNode::address).toList())
+                        cluster.nodes().stream().map(LocalNode::address).toList())
                 .timeout(timeout);
         workers.add(new Worker(name + "/single/", options));
         workers.add(new Worker(name + "/routed/", options.batching(true).routeByKey(true)));
+        workers.forEach(worker -> load.repeat(THINK_TIME, turn -> worker.callAll(turn + 1)));
     }
 
     List<String> failures() {
@@ -51,25 +52,22 @@ final class Application implements AutoCloseable {
     void awaitProgress() {
         for (Worker worker : workers) {
             long wanted = worker.round + KEYS;
-            await("the mirror of " + worker.prefix).atMost(Cluster.PATIENCE).until(() -> {
-                worker.running.getNow(null);
-                return worker.mirrored() >= wanted;
-            });
+            load.await("the mirror of " + worker.prefix, () -> worker.mirrored() >= wanted);
         }
     }
 
     /** Throws if a call had a wrong result. */
     @Override
     public void close() {
-        stopped = true;
-        workers.forEach(worker -> worker.running.join());
+        load.stop();
+        workers.forEach(worker -> worker.kv.close());
+        load.assertNothingFailed();
     }
 
     private final class Worker {
         private final String prefix;
         private final KvConnection kv;
         private final KvMirror mirror;
-        private final CompletableFuture<Void> running;
         private volatile long round;
         private long added;
         private long maybeAdded;
@@ -81,7 +79,6 @@ final class Application implements AutoCloseable {
                     .atMost(Cluster.PATIENCE)
                     .ignoreExceptionsInstanceOf(KvClientException.class)
                     .until(() -> kv.mirror(prefix + "plain"), Objects::nonNull);
-            running = CompletableFuture.runAsync(this::run, task -> new Thread(task, prefix).start());
         }
 
         long mirrored() {
@@ -91,17 +88,11 @@ final class Application implements AutoCloseable {
                     .orElse(0);
         }
 
-        private void run() {
-            try (kv) {
-                for (long number = 1; !stopped; number++) {
-                    round = number;
-                    callAll(prefix + "plain" + number % KEYS, prefix + "token" + number, Long.toString(number));
-                    LockSupport.parkNanos(THINK_TIME.toNanos());
-                }
-            }
-        }
-
-        private void callAll(String key, String token, String value) {
+        void callAll(int number) {
+            round = number;
+            String key = prefix + "plain" + number % KEYS;
+            String token = prefix + "token" + number;
+            String value = Integer.toString(number);
             // After a failed put, an older value may still win.
             if (call("put", () -> kv.put(key, value)) && failures.isEmpty()) {
                 call("get", () -> assertThat(kv.get(key).text()).isEqualTo(value));

@@ -1,36 +1,27 @@
 package io.kvorum.nemesis;
 
-import static org.awaitility.Awaitility.await;
-
-import io.kvorum.check.Violation;
-import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.LocalNode;
+import io.kvorum.testing.Load;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Clients that work side by side until they are closed: each calls any node, waits for its answer, thinks, calls again.
- * Most calls go to a few hot keys. The keys change with time, so that the history of each stays short enough to be judged
- * again with every read.
+ * A workload of random calls to random nodes. Most go to a few hot keys. The keys change over time, so that the history of each stays
+ * short enough to be checked with every read.
  */
 final class Clients implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int HOT_KEYS = 3;
     private static final int COLD_KEYS = 30;
     /** Calls of all clients together before others become the keys in use. */
     private static final int CALLS_FOR_EACH_KEYS = 600;
 
-    private static final int LONGEST_THOUGHT_MILLIS = 12;
+    private static final Duration MAX_THINK_TIME = Duration.ofMillis(12);
     private static final int MOMENT_MILLIS = 500;
 
     private final NemesisCluster cluster;
-    private final AtomicLong calls = new AtomicLong();
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean closed;
+    private final Load load = new Load(Cluster.PATIENCE);
 
     private Clients(NemesisCluster cluster) {
         this.cluster = cluster;
@@ -41,7 +32,7 @@ final class Clients implements AutoCloseable {
         Clients clients = new Clients(cluster);
         for (int i = 0; i < count; i++) {
             NemesisClient client = new NemesisClient(cluster, "client" + i);
-            clients.add(seed, random -> clients.anyCall(client, random));
+            clients.add(seed + i, random -> clients.anyCall(client, random));
         }
         return clients;
     }
@@ -50,34 +41,19 @@ final class Clients implements AutoCloseable {
     static Clients start(NemesisCluster cluster, int count, long seed, Consumer<Random> anyCall) {
         Clients clients = new Clients(cluster);
         for (int i = 0; i < count; i++) {
-            clients.add(seed, anyCall);
+            clients.add(seed + i, anyCall);
         }
         return clients;
     }
 
     private void add(long seed, Consumer<Random> anyCall) {
-        Random random = new Random(seed + 1_000 + threads.size());
-        Thread thread = new Thread(() -> work(anyCall, random), "nemesis client " + threads.size());
-        thread.setDaemon(true);
-        thread.start();
-        threads.add(thread);
-    }
-
-    private void work(Consumer<Random> anyCall, Random random) {
-        try {
-            while (!closed) {
-                anyCall.accept(random);
-                calls.incrementAndGet();
-                LockSupport.parkNanos(random.nextInt(LONGEST_THOUGHT_MILLIS * 1_000_000));
-            }
-        } catch (RuntimeException | Error e) {
-            cluster.history().broken(new Violation(Promise.NO_SURPRISE, "A client failed: " + e, e));
-        }
+        Random random = new Random(seed + 1_000);
+        load.repeat(MAX_THINK_TIME, random, () -> anyCall.accept(random));
     }
 
     private void anyCall(NemesisClient client, Random random) {
-        List<NemesisNode> nodes = cluster.nodes();
-        NemesisNode node = nodes.get(random.nextInt(nodes.size()));
+        List<LocalNode> nodes = cluster.nodes();
+        LocalNode node = nodes.get(random.nextInt(nodes.size()));
         String key = anyKey(random);
         Level level = Level.draw(random);
         boolean withContext = random.nextInt(3) > 0;
@@ -96,25 +72,16 @@ final class Clients implements AutoCloseable {
     }
 
     private String anyKey(Random random) {
-        long now = calls.get() / CALLS_FOR_EACH_KEYS;
+        long now = load.turns() / CALLS_FOR_EACH_KEYS;
         long generation = random.nextInt(10) == 0 ? random.nextLong(now + 1) : now;
         return random.nextInt(3) > 0
                 ? "hot" + generation + "-" + random.nextInt(HOT_KEYS)
                 : "cold" + generation + "-" + random.nextInt(COLD_KEYS);
     }
 
-    /** Calls that ended, however they did. */
-    long calls() {
-        return calls.get();
-    }
-
-    /** Waits until so many more calls ended. */
+    /** Waits until so many more calls have ended, with any result. */
     void awaitCalls(int more) {
-        long wanted = calls() + more;
-        await("calls of the clients")
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> calls() >= wanted);
+        load.awaitMore("calls of the clients", load::turns, more);
     }
 
     /** Writes that were acknowledged so far. */
@@ -124,20 +91,12 @@ final class Clients implements AutoCloseable {
 
     /** Waits until so many writes were acknowledged in all. */
     void awaitAcknowledged(int writes) {
-        await("acknowledged writes").atMost(PATIENCE).until(() -> acknowledged() >= writes);
+        load.await("acknowledged writes", () -> acknowledged() >= writes);
     }
 
     /** Waits for the calls under way. */
     @Override
     public void close() {
-        closed = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        load.close();
     }
 }

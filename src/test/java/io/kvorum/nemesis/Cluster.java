@@ -1,41 +1,92 @@
 package io.kvorum.nemesis;
 
-import static org.awaitility.Awaitility.await;
-
 import io.kvorum.check.History;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.Jvm;
+import io.kvorum.process.LocalNode;
+import io.kvorum.process.LocalNodes;
+import io.kvorum.replication.RepairMode;
 import io.kvorum.testing.Coverage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
-/** Nodes as processes, and what clients were told by them. */
-interface Cluster {
-    Duration PATIENCE = Duration.ofMinutes(3);
+/** Nodes, and the history of their clients' calls. A crash counts as a violation. Closing it kills the nodes. */
+class Cluster implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    NemesisSettings settings();
+    private final NemesisSettings settings;
+    private final LocalNodes nodes;
+    private final History history;
+    private final Coverage coverage = new Coverage();
+    private final long began = System.nanoTime();
+    private volatile boolean closing;
 
-    List<NemesisNode> nodes();
+    Cluster(NemesisSettings settings, LocalNodes nodes) {
+        this.settings = settings;
+        this.nodes = nodes.use(jvm()).set(settings.assignments());
+        this.history = new History(
+                settings.policy(), NemesisSettings.N, settings.repair() == RepairMode.BLOCKING ? NemesisSettings.W : 0);
+        for (LocalNode node : nodes.all()) {
+            node.onCrash(report -> history.broken(new Violation(Promise.NO_SURPRISE, report)));
+        }
+    }
 
-    History history();
+    static Jvm jvm() {
+        return Jvm.current().withFlags("-Xmx128m").withTimeout(PATIENCE);
+    }
 
-    /** What happened how often. */
-    Coverage coverage();
+    NemesisSettings settings() {
+        return settings;
+    }
 
-    /** Whether it is being taken down; nobody may call the nodes' addresses any more, which soon belong to nobody. */
-    boolean isClosing();
+    List<LocalNode> nodes() {
+        return nodes.all();
+    }
 
-    default NemesisNode node(String id) {
+    LocalNode node(String id) {
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
     }
 
-    /** Waits until every node is ready. */
-    default void awaitReady() {
-        nodes().forEach(NemesisNode::awaitReady);
+    History history() {
+        return history;
+    }
+
+    /** What happened how often. */
+    Coverage coverage() {
+        return coverage;
+    }
+
+    /** Whether it is being taken down; nobody may call the nodes' addresses any more, which soon belong to nobody. */
+    boolean isClosing() {
+        return closing;
+    }
+
+    void startNodes() {
+        nodes().forEach(LocalNode::start);
+        awaitWhole();
+    }
+
+    void awaitReady() {
+        nodes().forEach(LocalNode::awaitReady);
     }
 
     /** Waits until every node is ready and reaches every other. */
-    default void awaitWhole() {
+    void awaitWhole() {
         awaitReady();
-        await("every node reaches every other").atMost(PATIENCE).until(() -> nodes().stream()
-                .allMatch(node -> nodes().stream().allMatch(node::reaches)));
+        nodes.awaitConnected();
+    }
+
+    /** What happened so far, for people. */
+    String report() {
+        long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
+        return String.format(Locale.ROOT, "%s: %d s, %s%n%s", settings, seconds, history.counts(), coverage);
+    }
+
+    @Override
+    public void close() {
+        closing = true;
+        nodes.close();
     }
 }

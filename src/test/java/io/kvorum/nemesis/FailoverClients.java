@@ -1,18 +1,29 @@
 package io.kvorum.nemesis;
 
 import io.kvorum.check.History;
-import java.util.ArrayList;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.nemesis.NemesisClient.Result;
+import io.kvorum.process.LocalNode;
+import io.kvorum.testing.Load;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Clients with several endpoints that work side by side until they are closed, while nodes are restarted one by one. */
+/** A workload for rolling restarts. Clients fail over to the next node, and only a node that is being restarted may fail a call. */
 final class FailoverClients implements AutoCloseable {
+    private static final int HOT_KEYS = 4;
+    private static final int COLD_KEYS = 200;
+    private static final Duration MAX_THINK_TIME = Duration.ofMillis(10);
+
+    /** Above every deadline of a node, so that the node's own answer comes first. */
+    private static final Duration PATIENT = Duration.ofMinutes(2);
+
     private final Cluster cluster;
-    private final Set<NemesisNode> restarting = ConcurrentHashMap.newKeySet();
-    private final List<FailoverClient> clients = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final Set<LocalNode> restarting = ConcurrentHashMap.newKeySet();
+    private final Load load = new Load(Cluster.PATIENCE);
 
     private FailoverClients(Cluster cluster) {
         this.cluster = cluster;
@@ -27,12 +38,42 @@ final class FailoverClients implements AutoCloseable {
         FailoverClients all = new FailoverClients(cluster);
         for (int i = 0; i < count; i++) {
             Random own = new Random(random.nextLong());
-            FailoverClient client = new FailoverClient(cluster, name + i, own, all.restarting::contains);
-            all.clients.add(client);
-            all.threads.add(new Thread(client, name + " " + i));
+            NemesisClient client = new NemesisClient(cluster, name + i);
+            all.load.repeat(MAX_THINK_TIME, own, () -> all.request(client, own));
         }
-        all.threads.forEach(Thread::start);
         return all;
+    }
+
+    /** One request, which has to be answered by one of the nodes the first time it is asked. */
+    private void request(NemesisClient client, Random random) {
+        List<LocalNode> nodes = cluster.nodes();
+        int first = random.nextInt(nodes.size());
+        int draw = random.nextInt(10);
+        String key = random.nextBoolean() ? "hot" + random.nextInt(HOT_KEYS) : "cold" + random.nextInt(COLD_KEYS);
+        boolean withContext = random.nextBoolean();
+        for (int i = 0; i < nodes.size(); i++) {
+            LocalNode node = nodes.get((first + i) % nodes.size());
+            long before = node.transitions();
+            boolean excused = restarting.contains(node);
+            Result result = draw < 5
+                    ? client.read(node, key, Level.CONFIGURED, PATIENT)
+                    : draw < 9
+                            ? client.put(node, key, withContext, Level.CONFIGURED, PATIENT)
+                            : client.delete(node, key, withContext, Level.CONFIGURED, PATIENT);
+            if (result == Result.DONE) {
+                return;
+            }
+            excused |= restarting.contains(node) || node.transitions() != before;
+            cluster.coverage().count((excused ? "restarting node: " : "running node: ") + result);
+            if (!excused) {
+                broken(node.id() + " is up and the answer to a call of " + key + " was " + result);
+            }
+        }
+        broken("No node answered a call of " + key);
+    }
+
+    private void broken(String found) {
+        cluster.history().broken(new Violation(Promise.SERVES_AGAIN, found));
     }
 
     /**
@@ -41,7 +82,7 @@ final class FailoverClients implements AutoCloseable {
      * @param end ends the process
      * @param calls that must be answered in each of these times
      */
-    void restart(NemesisNode node, Runnable end, int calls) {
+    void restart(LocalNode node, Runnable end, int calls) {
         awaitAnswers(calls);
         restarting.add(node);
         end.run();
@@ -55,8 +96,7 @@ final class FailoverClients implements AutoCloseable {
 
     /** Waits until so many more calls were answered. */
     void awaitAnswers(int more) {
-        int wanted = answers() + more;
-        cluster.nodes().get(0).until("or another answers", () -> answers() >= wanted);
+        load.awaitMore("answered calls", this::answers, more);
     }
 
     private int answers() {
@@ -67,14 +107,6 @@ final class FailoverClients implements AutoCloseable {
     /** Waits for the calls under way. */
     @Override
     public void close() {
-        clients.forEach(FailoverClient::stop);
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        load.close();
     }
 }

@@ -2,8 +2,7 @@ package io.kvorum.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.FreePorts;
-import io.kvorum.testing.Java;
+import io.kvorum.process.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,31 +33,23 @@ class FullDiskIT {
     @TempDir
     private Path directory;
 
-    private final List<String> surprises = new CopyOnWriteArrayList<>();
+    private final List<String> crashes = new CopyOnWriteArrayList<>();
     private final List<Integer> held = new ArrayList<>();
     private Path volume;
     private SmallDisk disk;
-    private NemesisNode node;
+    private LocalNode node;
 
     @BeforeEach
     void mount() {
         Requirements.require();
         volume = directory.resolve("volume");
         disk = new SmallDisk(volume);
-        String address = "127.0.0.1:" + FreePorts.some(1).get(0);
-        List<String> java = List.of(
-                "-Djava.io.tmpdir=" + volume,
-                "-jar",
-                Java.kvorumJar().toString(),
-                "server",
-                "--id=node1",
-                "--addr=" + address,
-                "--data-dir=" + volume,
-                "--set=storage.engine=disk",
-                "--set=limits.diskReserveBytes=" + RESERVE_BYTES,
-                "--set=quorum.timeoutMs=15000",
-                "--set=log.requests=none");
-        node = new NemesisNode(1, address, directory, List.of(), java, surprises::add);
+        node = new LocalNode(directory, 1)
+                .use(Cluster.jvm().withFlags("-Djava.io.tmpdir=" + volume))
+                .option("--data-dir", volume)
+                .set("storage.engine=disk", "limits.diskReserveBytes=" + RESERVE_BYTES)
+                .set("quorum.timeoutMs=15000", "log.requests=none");
+        node.onCrash(crashes::add);
         disk.mount(VOLUME_MIB);
     }
 
@@ -68,7 +59,7 @@ class FullDiskIT {
             node.close();
             disk.close();
         }
-        assertThat(surprises).isEmpty();
+        assertThat(crashes).isEmpty();
     }
 
     @Test
@@ -102,7 +93,7 @@ class FullDiskIT {
 
         disk.free();
         awaitOk(() -> node.api().put("probe", "v").status());
-        node.terminate();
+        node.stop();
     }
 
     /** A checkpoint or a compaction that ends after the volume was filled frees space, which the node may rightly use. */

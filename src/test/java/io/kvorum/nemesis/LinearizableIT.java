@@ -8,6 +8,7 @@ import io.kvorum.check.Asked;
 import io.kvorum.check.Porcupine;
 import io.kvorum.check.Register;
 import io.kvorum.check.Registers;
+import io.kvorum.process.LocalNode;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ConflictPolicy;
@@ -81,7 +82,7 @@ class LinearizableIT {
         }
     }
 
-    private void requireCreates(NemesisNode node, String when) {
+    private void requireCreates(LocalNode node, String when) {
         JsonNode body = JsonNodeFactory.instance.objectNode().put("value", when);
         node.until("creating keys " + when + " the faults", () -> {
             String fresh = "/kv/" + when + System.nanoTime();

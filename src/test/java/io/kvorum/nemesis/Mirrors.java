@@ -14,6 +14,7 @@ import io.kvorum.client.MirrorChange;
 import io.kvorum.client.MirrorStatus;
 import io.kvorum.client.SiblingView;
 import io.kvorum.client.UnavailableException;
+import io.kvorum.process.LocalNode;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.HybridTimestamp;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class Mirrors implements AutoCloseable {
     static Mirrors start(Cluster cluster) {
         Mirrors all = new Mirrors(cluster);
         List<String> endpoints =
-                cluster.nodes().stream().map(NemesisNode::address).collect(Collectors.toCollection(ArrayList::new));
+                cluster.nodes().stream().map(LocalNode::address).collect(Collectors.toCollection(ArrayList::new));
         for (int i = 0; i < endpoints.size(); i++) {
             all.add(KvClient.connect(KvClientOptions.of(endpoints).timeout(NemesisClient.PATIENT)));
             Collections.rotate(endpoints, -1);

@@ -1,11 +1,18 @@
 package io.kvorum.nemesis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.process.KvorumProcess;
+import io.kvorum.process.LocalNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -60,7 +67,7 @@ final class Nemesis {
     }
 
     private void play(Strike strike) {
-        NemesisNode node = node(strike.node());
+        LocalNode node = node(strike.node());
         if (strike.kind() != Strike.Kind.KILL) {
             node.awaitReady();
         }
@@ -82,18 +89,18 @@ final class Nemesis {
         cluster.coverage().count("fault " + kind);
     }
 
-    private NemesisNode node(int number) {
+    private LocalNode node(int number) {
         return cluster.nodes().get(number - 1);
     }
 
-    private void kill(Strike strike, NemesisNode node) {
+    private void kill(Strike strike, LocalNode node) {
         clients.awaitCalls(strike.calls() / 2);
         node.kill();
         clients.awaitCalls(strike.calls() / 2);
         node.start();
     }
 
-    private void pause(Strike strike, NemesisNode node) {
+    private void pause(Strike strike, LocalNode node) {
         long longest = cluster.settings().longestTimeoutMillis();
         Instant over = Instant.now().plusMillis(longest + longest * strike.amount() / 1_000);
         node.pause();
@@ -102,37 +109,37 @@ final class Nemesis {
         node.resume();
     }
 
-    private void cutOff(Strike strike, NemesisNode node) {
-        List<NemesisNode> others =
+    private void cutOff(Strike strike, LocalNode node) {
+        List<LocalNode> others =
                 cluster.nodes().stream().filter(other -> other != node).toList();
-        for (NemesisNode other : others) {
+        for (LocalNode other : others) {
             cluster.network().cut(node.number(), other.number());
             cluster.network().cut(other.number(), node.number());
         }
         node.until("cut off from all", () -> others.stream().noneMatch(node::reaches));
         clients.awaitCalls(strike.calls());
-        for (NemesisNode other : others) {
+        for (LocalNode other : others) {
             cluster.network().mend(node.number(), other.number());
             cluster.network().mend(other.number(), node.number());
         }
     }
 
-    private void cutOneWay(Strike strike, NemesisNode node) {
-        NemesisNode other = node(strike.other());
+    private void cutOneWay(Strike strike, LocalNode node) {
+        LocalNode other = node(strike.other());
         cluster.network().cut(node.number(), other.number());
         node.until("without answer from " + other.id(), () -> !node.reaches(other));
         clients.awaitCalls(strike.calls());
         cluster.network().mend(node.number(), other.number());
     }
 
-    private void narrowLink(Strike strike, NemesisNode node) {
+    private void narrowLink(Strike strike, LocalNode node) {
         cluster.network().narrow(node.number(), NARROWEST_KILOBITS + strike.amount() / 5);
         node.until("behind a link too narrow", () -> cluster.network().wasTooNarrow(node.number()));
         clients.awaitCalls(strike.calls());
         cluster.network().widen(node.number());
     }
 
-    private void fullDisk(Strike strike, NemesisNode node) {
+    private void fullDisk(Strike strike, LocalNode node) {
         boolean toTheLastByte = strike.amount() % 2 == 0;
         boolean andKilled = strike.amount() / 2 % 2 == 0;
         long refusedBefore = writes(node, "disk_full");
@@ -158,25 +165,46 @@ final class Nemesis {
         cluster.history().deletesMayBePurged(System.currentTimeMillis() + NemesisSettings.MAX_SKEW_MILLIS);
     }
 
-    private long writes(NemesisNode node, String heard) {
+    private long writes(LocalNode node, String heard) {
         return cluster.coverage().times(node.id() + " write " + heard);
     }
 
-    private void fsyncError(Strike strike, NemesisNode node) {
-        node.failFsyncs(strike.amount() % 4);
+    private void fsyncError(Strike strike, LocalNode node) {
+        failFsyncs(node, strike.amount() % 4);
         clients.awaitCalls(strike.calls());
         node.start();
     }
 
-    private void restart(Strike strike, NemesisNode node) {
+    /** Makes all fsyncs fail after so many good ones, and waits until the node has exited because of it. */
+    private void failFsyncs(LocalNode node, int good) {
+        String pid = Long.toString(node.process().pid());
+        Path trace = cluster.directory().resolve(node.id() + "-" + pid + ".strace");
+        String inject = "inject=fsync,fdatasync:error=EIO:when=" + (good + 1) + "+";
+        node.expectExit();
+        try {
+            Process strace = new ProcessBuilder("strace", "-f", "-p", pid, "-e", "trace=fsync,fdatasync", "-e", inject)
+                    .redirectError(trace.toFile())
+                    .start();
+            try {
+                node.process().assertExitsWith(1);
+                assertThat(trace).content().contains("INJECTED");
+            } finally {
+                strace.destroyForcibly();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void restart(Strike strike, LocalNode node) {
         clients.awaitCalls(strike.calls() / 2);
-        node.terminate();
+        node.stop();
         clients.awaitCalls(strike.calls() / 2);
         node.start();
     }
 
     /** Killed, and started with a wrong clock, which jumps to the other side and in the end is right again. */
-    private void clockSkew(Strike strike, NemesisNode node) {
+    private void clockSkew(Strike strike, LocalNode node) {
         WrongClock clock = new WrongClock(cluster.directory().resolve(node.id() + ".clock"));
         // Two clocks may differ by the sum of their skews, which stays within what nodes put up with.
         long most = (NemesisSettings.MAX_SKEW_MILLIS - 1_000) / 2;
@@ -184,7 +212,9 @@ final class Nemesis {
         node.kill();
         happened(Strike.Kind.KILL);
         clock.set(skew);
-        node.start(clock.environment());
+        node.start(node.jvm().withWrapper(clock.wrapper()), Map.of());
+        KvorumProcess skewed = node.process();
+        skewed.onExit(() -> WrongClock.removeTraces(skewed.pid()));
         node.awaitReady();
         showsClock(node, skew);
         clients.awaitCalls(strike.calls());
@@ -195,9 +225,9 @@ final class Nemesis {
         showsClock(node, 0);
     }
 
-    private static void showsClock(NemesisNode node, long skew) {
+    private static void showsClock(LocalNode node, long skew) {
         node.until("with a clock " + skew + " ms off", () -> {
-            for (var member : node.members().body().path("nodes")) {
+            for (var member : node.members()) {
                 if (member.path("self").asBoolean()) {
                     Instant own = Instant.parse(member.path("lastContact").asText());
                     return Math.abs(Duration.between(Instant.now(), own).toMillis() - skew) < 500;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.check.History;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.LocalNode;
 import io.kvorum.testing.NodeApi.Answer;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.VectorClock;
@@ -59,7 +60,7 @@ final class NemesisClient {
     }
 
     /** Reads a key through a node. */
-    Result read(NemesisNode node, String key, Level level, Duration patience) {
+    Result read(LocalNode node, String key, Level level, Duration patience) {
         History.Read read = cluster.history().read(key, level.replicas());
         Answer answer = call(node, "GET", path(key) + level.query("r"), null, patience);
         Result result = result(node, answer, "read");
@@ -73,16 +74,16 @@ final class NemesisClient {
     }
 
     /** Writes a value that nobody ever wrote. */
-    Result put(NemesisNode node, String key, boolean withContext, Level level, Duration patience) {
+    Result put(LocalNode node, String key, boolean withContext, Level level, Duration patience) {
         return write(node, key, name + "-" + ++writes, withContext, level, patience);
     }
 
-    Result delete(NemesisNode node, String key, boolean withContext, Level level, Duration patience) {
+    Result delete(LocalNode node, String key, boolean withContext, Level level, Duration patience) {
         return write(node, key, null, withContext, level, patience);
     }
 
     private Result write(
-            NemesisNode node, String key, String value, boolean withContext, Level level, Duration patience) {
+            LocalNode node, String key, String value, boolean withContext, Level level, Duration patience) {
         String context = withContext ? contexts.get(key) : null;
         VectorClock covered = context == null
                 ? VectorClock.empty()
@@ -121,19 +122,19 @@ final class NemesisClient {
         return "/kv/" + key;
     }
 
-    private Answer call(NemesisNode node, String method, String target, ObjectNode body, Duration patience) {
+    private Answer call(LocalNode node, String method, String target, ObjectNode body, Duration patience) {
         if (cluster.isClosing()) {
             throw new IllegalStateException("The cluster is being taken down");
         }
-        long before = node.disturbances();
+        long before = node.transitions();
         Answer answer = node.api().call(method, target, body, patience);
-        if (answer.status() == Answer.LATE && patience.compareTo(PATIENT) >= 0 && node.disturbances() == before) {
+        if (answer.status() == Answer.LATE && patience.compareTo(PATIENT) >= 0 && node.transitions() == before) {
             broken(Promise.REQUESTS_END, node.id() + " left " + method + " " + target + " without an answer");
         }
         return answer;
     }
 
-    private Result result(NemesisNode node, Answer answer, String kind) {
+    private Result result(LocalNode node, Answer answer, String kind) {
         boolean read = kind.equals("read");
         Result result =
                 switch (answer.status()) {
@@ -150,7 +151,7 @@ final class NemesisClient {
         return result;
     }
 
-    private Result refusal(NemesisNode node, Answer answer, boolean read) {
+    private Result refusal(LocalNode node, Answer answer, boolean read) {
         boolean known = FORESEEN.contains(answer.code())
                 && (read
                         || answer.outcome().equals("not_applied")

@@ -1,30 +1,23 @@
 package io.kvorum.nemesis;
 
-import io.kvorum.check.History;
-import io.kvorum.check.Violation;
-import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.LocalNode;
+import io.kvorum.process.LocalNodes;
 import io.kvorum.replication.RepairMode;
-import io.kvorum.testing.ClassArchive;
-import io.kvorum.testing.Coverage;
 import io.kvorum.testing.Directories;
-import io.kvorum.testing.Java;
 import io.kvorum.testing.TestLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 
 /**
  * Nodes as processes on a network of their own, and what clients were told by them. One of the nodes has a small disk.
  * Closing it ends the processes and removes the network, the small disk and the data; so does the end of the JVM.
  */
-final class NemesisCluster implements Cluster, AutoCloseable {
+final class NemesisCluster extends Cluster {
     private static final Set<NemesisCluster> OPEN = ConcurrentHashMap.newKeySet();
 
     static {
@@ -32,33 +25,20 @@ final class NemesisCluster implements Cluster, AutoCloseable {
                 .addShutdownHook(new Thread(() -> List.copyOf(OPEN).forEach(NemesisCluster::close), "nemesis cleanup"));
     }
 
-    private final NemesisSettings settings;
     private final Path directory;
     private final NetworkNamespaces network;
     private final SmallDisk smallDisk;
-    private final NemesisNode withSmallDisk;
-    private final List<NemesisNode> nodes = new ArrayList<>();
-    private final History history;
-    private final Coverage coverage = new Coverage();
-    private final long began = System.nanoTime();
-    private volatile boolean closing;
 
-    private NemesisCluster(
-            NemesisSettings settings,
-            Path directory,
-            NetworkNamespaces network,
-            SmallDisk smallDisk,
-            int smallDiskNode) {
-        this.settings = settings;
+    private NemesisCluster(NemesisSettings settings, Path directory, NetworkNamespaces network, int smallDiskNode) {
+        super(settings, new LocalNodes(directory, settings.nodes(), 0, network::address));
         this.directory = directory;
         this.network = network;
-        this.smallDisk = smallDisk;
-        this.history = new History(
-                settings.policy(), NemesisSettings.N, settings.repair() == RepairMode.BLOCKING ? NemesisSettings.W : 0);
-        for (int number = 1; number <= settings.nodes(); number++) {
-            nodes.add(node(number, engine(number, smallDiskNode)));
+        this.smallDisk = new SmallDisk(data(smallDiskNode));
+        for (LocalNode node : nodes()) {
+            node.use(node.jvm().withWrapper(network.inside(node.number())))
+                    .option("--data-dir", data(node.number()))
+                    .set(TestLoops.setting(node.id()), "storage.engine=" + engine(node.number(), smallDiskNode));
         }
-        withSmallDisk = nodes.get(smallDiskNode - 1);
     }
 
     /**
@@ -71,15 +51,13 @@ final class NemesisCluster implements Cluster, AutoCloseable {
         Requirements.require();
         SmallDisk.removeLeftovers();
         Directories.remove(directory);
-        createDirectories(directory.resolve("logs"));
+        createDirectories(directory);
         NetworkNamespaces network = NetworkNamespaces.of(settings.nodes());
-        SmallDisk smallDisk = new SmallDisk(data(directory, smallDiskNode));
-        NemesisCluster cluster = new NemesisCluster(settings, directory, network, smallDisk, smallDiskNode);
+        NemesisCluster cluster = new NemesisCluster(settings, directory, network, smallDiskNode);
         OPEN.add(cluster);
         try {
-            smallDisk.mount(NemesisSettings.SMALL_DISK_MEGABYTES);
-            cluster.nodes.forEach(NemesisNode::start);
-            cluster.awaitWhole();
+            cluster.smallDisk.mount(NemesisSettings.SMALL_DISK_MEGABYTES);
+            cluster.startNodes();
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.close();
@@ -87,7 +65,7 @@ final class NemesisCluster implements Cluster, AutoCloseable {
         }
     }
 
-    private static Path data(Path directory, int number) {
+    private Path data(int number) {
         return directory.resolve("data" + number);
     }
 
@@ -101,49 +79,9 @@ final class NemesisCluster implements Cluster, AutoCloseable {
 
     /** Engines alternate. The repair mode, which runs draw, decides which of them gets the small disk. */
     private String engine(int number, int smallDiskNode) {
-        return (number + smallDiskNode + (settings.repair() == RepairMode.BLOCKING ? 1 : 0)) % 2 == 0
+        return (number + smallDiskNode + (settings().repair() == RepairMode.BLOCKING ? 1 : 0)) % 2 == 0
                 ? "disk"
                 : "memory";
-    }
-
-    private NemesisNode node(int number, String engine) {
-        List<String> peers = IntStream.rangeClosed(1, settings.nodes())
-                .filter(peer -> peer != number)
-                .mapToObj(peer -> "node" + peer + "=" + network.address(peer))
-                .toList();
-        List<String> java = new ArrayList<>(List.of(ClassArchive.flag()));
-        java.addAll(List.of(
-                "-jar",
-                Java.kvorumJar().toString(),
-                "server",
-                "--id=node" + number,
-                "--set=" + TestLoops.setting("node" + number),
-                "--set=storage.engine=" + engine,
-                "--addr=" + network.address(number),
-                "--data-dir=" + data(directory, number),
-                "--peers=" + String.join(",", peers)));
-        java.addAll(settings.flags());
-        return new NemesisNode(
-                number,
-                network.address(number),
-                directory.resolve("logs"),
-                network.inside(number),
-                java,
-                surprise -> history.broken(new Violation(Promise.NO_SURPRISE, surprise)));
-    }
-
-    @Override
-    public NemesisSettings settings() {
-        return settings;
-    }
-
-    @Override
-    public List<NemesisNode> nodes() {
-        return nodes;
-    }
-
-    NemesisNode withSmallDisk() {
-        return withSmallDisk;
     }
 
     SmallDisk smallDisk() {
@@ -159,39 +97,12 @@ final class NemesisCluster implements Cluster, AutoCloseable {
     }
 
     @Override
-    public History history() {
-        return history;
-    }
-
-    @Override
-    public Coverage coverage() {
-        return coverage;
-    }
-
-    @Override
-    public boolean isClosing() {
-        return closing;
-    }
-
-    /** What happened so far, for people. */
-    String report() {
-        return String.format(
-                Locale.ROOT,
-                "%s: %d s, %s%n%s",
-                settings,
-                (System.nanoTime() - began) / 1_000_000_000,
-                history.counts(),
-                coverage);
-    }
-
-    @Override
     public void close() {
-        closing = true;
         if (OPEN.remove(this)) {
-            nodes.forEach(NemesisNode::close);
+            super.close();
             network.close();
             smallDisk.close();
-            nodes.forEach(node -> Directories.remove(data(directory, node.number())));
+            nodes().forEach(node -> Directories.remove(data(node.number())));
         }
     }
 }

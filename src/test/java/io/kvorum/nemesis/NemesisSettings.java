@@ -2,7 +2,6 @@ package io.kvorum.nemesis;
 
 import io.kvorum.replication.RepairMode;
 import io.kvorum.version.ConflictPolicy;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -15,7 +14,6 @@ import java.util.Locale;
 record NemesisSettings(int nodes, ConflictPolicy policy, RepairMode repair, int timeoutMillis, int peerTimeoutMillis) {
     static final int N = 3;
     static final int W = 2;
-    static final int R = 2;
 
     /** What clocks may be apart. */
     static final int MAX_SKEW_MILLIS = 5_000;
@@ -35,24 +33,22 @@ record NemesisSettings(int nodes, ConflictPolicy policy, RepairMode repair, int 
     }
 
     /** Small segments and frequent snapshots, so that every fault meets them. */
-    List<String> flags() {
-        return List.of(
-                "--n=" + N,
-                "--w=" + W,
-                "--r=" + R,
-                "--set=conflicts=" + policy.name().toLowerCase(Locale.ROOT),
-                "--set=repair=" + repair.name().toLowerCase(Locale.ROOT),
-                "--set=quorum.timeoutMs=" + timeoutMillis,
-                "--set=quorum.peerTimeoutMs=" + peerTimeoutMillis,
-                "--set=quorum.maxTimeoutMs=" + 2 * timeoutMillis,
-                "--set=http.idleTimeoutMs=" + longestTimeoutMillis(),
-                "--set=clock.maxSkewMs=" + MAX_SKEW_MILLIS,
-                "--set=snapshot.intervalSeconds=2",
-                "--set=wal.segmentBytes=65536",
-                "--set=limits.valueBytes=1024",
-                "--set=limits.batchBytes=16384",
-                "--set=limits.diskReserveBytes=" + DISK_RESERVE,
-                "--set=log.requests=none");
+    String[] assignments() {
+        return new String[] {
+            "conflicts=" + policy.name().toLowerCase(Locale.ROOT),
+            "repair=" + repair.name().toLowerCase(Locale.ROOT),
+            "quorum.timeoutMs=" + timeoutMillis,
+            "quorum.peerTimeoutMs=" + peerTimeoutMillis,
+            "quorum.maxTimeoutMs=" + 2 * timeoutMillis,
+            "http.idleTimeoutMs=" + longestTimeoutMillis(),
+            "clock.maxSkewMs=" + MAX_SKEW_MILLIS,
+            "snapshot.intervalSeconds=2",
+            "wal.segmentBytes=65536",
+            "limits.valueBytes=1024",
+            "limits.batchBytes=16384",
+            "limits.diskReserveBytes=" + DISK_RESERVE,
+            "log.requests=none"
+        };
     }
 
     @Override

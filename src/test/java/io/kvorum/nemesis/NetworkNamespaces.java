@@ -1,5 +1,7 @@
 package io.kvorum.nemesis;
 
+import io.kvorum.testing.FreePorts;
+import io.kvorum.testing.Shell;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +56,8 @@ final class NetworkNamespaces implements AutoCloseable {
     private static String unusedSubnet() {
         String used =
                 Shell.run("ip", "-4", "-o", "addr", "show") + Shell.run("ip", "-4", "route", "show", "table", "all");
-        long start = ProcessHandle.current().pid() + MADE.get();
+        // No other test process has this number, so two that search at once begin at different subnets.
+        long start = FreePorts.row(1);
         for (long i = start; i < start + 256; i++) {
             String candidate = "10." + (128 + i / 256 % 100) + "." + i % 256 + ".";
             if (!used.contains(candidate)) {

@@ -7,6 +7,7 @@ import io.kvorum.check.Registers;
 import io.kvorum.check.Told;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
+import io.kvorum.process.LocalNode;
 import io.kvorum.testing.NodeApi.Answer;
 import java.time.Duration;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class RegisterClient {
         if (cluster.isClosing()) {
             throw new IllegalStateException("The cluster is being taken down");
         }
-        NemesisNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+        LocalNode node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         Asked asked = call.asked();
         // Once a majority has a promise, every plain request meets it.
         boolean reserved = call.register().isReserved();

@@ -2,6 +2,7 @@ package io.kvorum.nemesis;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.testing.Shell;
 import java.util.List;
 import java.util.Optional;
 

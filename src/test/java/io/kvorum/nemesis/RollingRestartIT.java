@@ -2,6 +2,7 @@ package io.kvorum.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.process.LocalNode;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.testing.Seeds;
 import io.kvorum.version.ConflictPolicy;
@@ -32,8 +33,8 @@ class RollingRestartIT {
         try (NemesisCluster cluster = NemesisCluster.start(settings, NemesisIT.directory("rolling"), 1)) {
             try (FailoverClients clients = FailoverClients.start(cluster, "client", CLIENTS, random)) {
                 for (int i = 0; i < ROUNDS; i++) {
-                    for (NemesisNode node : cluster.nodes()) {
-                        clients.restart(node, node::terminate, CALLS_WHILE_DOWN);
+                    for (LocalNode node : cluster.nodes()) {
+                        clients.restart(node, node::stop, CALLS_WHILE_DOWN);
                     }
                 }
             } finally {

@@ -3,6 +3,8 @@ package io.kvorum.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.process.LocalNode;
+import io.kvorum.process.LocalNodes;
 import io.kvorum.released.LwwKeys;
 import io.kvorum.released.Release;
 import io.kvorum.replication.RepairMode;
@@ -61,32 +63,35 @@ class RollingUpgradeIT {
                 oneOf(RepairMode.values(), random),
                 TIMEOUT_MILLIS,
                 TIMEOUT_MILLIS / 2);
-        try (BuildsCluster cluster = new BuildsCluster(settings, directory)) {
-            cluster.nodes().forEach(node -> cluster.exchange(node, released));
-            cluster.start();
+        try (Cluster cluster = new Cluster(settings, LocalNodes.ofAnyBuild(directory, settings.nodes(), 0))) {
+            cluster.nodes().forEach(node -> node.install(released));
+            cluster.startNodes();
             Aftermath aftermath = new Aftermath(cluster, random);
             checkAndAddKeys("at first: ", cluster, release);
 
-            cluster.nodes().forEach(node -> cluster.exchange(node, today));
-            cluster.exchange(oneOf(cluster.nodes(), random), today, "--set=cluster.maxLevel=" + release.level());
+            cluster.nodes().forEach(node -> node.install(today));
+            LocalNode holder = oneOf(cluster.nodes(), random).set("cluster.maxLevel=" + release.level());
             restartAll("held", cluster, release.level(), random);
             aftermath.judge();
             checkAndAddKeys("held: ", cluster, release);
 
-            cluster.nodes().forEach(node -> cluster.exchange(node, released));
+            holder.unset("cluster.maxLevel");
+            cluster.nodes().forEach(node -> node.install(released));
             restartAll("back", cluster, release.knowsConditions() ? release.level() : 0, random);
             aftermath.judge();
             checkAndAddKeys("back: ", cluster, release);
 
-            cluster.nodes().forEach(node -> cluster.exchange(node, today));
+            cluster.nodes().forEach(node -> node.install(today));
             restartAll("risen", cluster, HIGHEST, random);
             aftermath.judge();
             checkAndAddKeys("risen: ", cluster, release);
 
             if (release.isBelowCurrentLevel()) {
-                NemesisNode any = oneOf(cluster.nodes(), random);
-                any.terminate();
-                assertThat(cluster.refusal(any, released))
+                LocalNode any = oneOf(cluster.nodes(), random);
+                any.stop();
+                any.install(released).start();
+                any.process().assertExitsWith(1);
+                assertThat(any.process().output())
                         .containsPattern("identity.json has format " + HIGHEST + ", (but )?this version reads .*"
                                 + release.level() + "[:.] .*version");
             }
@@ -94,14 +99,20 @@ class RollingUpgradeIT {
     }
 
     /** Documents, ends and reserved keys, which the clients do not write, go from build to build too. */
-    private void checkAndAddKeys(String set, BuildsCluster cluster, Release release) {
+    private void checkAndAddKeys(String set, Cluster cluster, Release release) {
         if (release.knowsConditions()) {
             LwwKeys keys = new LwwKeys();
-            List<NodeApi> nodes = cluster.nodes().stream().map(NemesisNode::api).toList();
+            List<NodeApi> nodes = cluster.nodes().stream().map(LocalNode::api).toList();
             keys.write(set, nodes);
             sets.add(set);
             sets.forEach(written -> nodes.forEach(node -> keys.assertFound(written, node)));
         }
+    }
+
+    private static void awaitLevel(LocalNode node, int level) {
+        node.until(
+                "at level " + level,
+                () -> node.api().ask("/metrics").text().contains("\nkvorum_cluster_level " + level + ".0"));
     }
 
     private static <T> T oneOf(T[] choices, Random random) {
@@ -118,17 +129,17 @@ class RollingUpgradeIT {
      * @param name begins the names of the clients
      * @param level at which the nodes are to write in the end, while the clients go on; 0 when they know none
      */
-    private static void restartAll(String name, BuildsCluster cluster, int level, Random random) {
-        List<NemesisNode> order = new ArrayList<>(cluster.nodes());
+    private static void restartAll(String name, Cluster cluster, int level, Random random) {
+        List<LocalNode> order = new ArrayList<>(cluster.nodes());
         Collections.shuffle(order, random);
         List<Boolean> killed = List.of(true, false, random.nextBoolean());
         try (FailoverClients clients = FailoverClients.start(cluster, name, CLIENTS, random)) {
             for (int i = 0; i < order.size(); i++) {
-                NemesisNode node = order.get(i);
-                clients.restart(node, killed.get(i) ? node::kill : node::terminate, CALLS_WHILE_DOWN);
+                LocalNode node = order.get(i);
+                clients.restart(node, killed.get(i) ? node::kill : node::stop, CALLS_WHILE_DOWN);
             }
             if (level > 0) {
-                cluster.awaitLevel(level);
+                cluster.nodes().forEach(node -> awaitLevel(node, level));
             }
             clients.awaitAnswers(CALLS_WHILE_DOWN);
         } finally {

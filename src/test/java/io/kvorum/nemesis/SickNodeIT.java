@@ -2,6 +2,7 @@ package io.kvorum.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.process.LocalNode;
 import io.kvorum.replication.RepairMode;
 import io.kvorum.version.ConflictPolicy;
 import java.time.Duration;
@@ -20,14 +21,14 @@ class SickNodeIT {
         NemesisSettings settings =
                 new NemesisSettings(3, ConflictPolicy.LWW, RepairMode.BLOCKING, TIMEOUT_MILLIS, 2_000);
         try (NemesisCluster cluster = NemesisCluster.start(settings, NemesisIT.directory("sick"), 3)) {
-            NemesisNode sick = cluster.nodes().get(0);
+            LocalNode sick = cluster.nodes().get(0);
             survive(cluster, "freeze", sick::pause, sick::resume);
             survive(
                     cluster,
                     "isolation",
                     () -> eachLink(cluster.network()::cut),
                     () -> eachLink(cluster.network()::mend));
-            survive(cluster, "restart", sick::terminate, sick::start);
+            survive(cluster, "restart", sick::stop, sick::start);
             survive(cluster, "kill", sick::kill, sick::start);
         }
     }

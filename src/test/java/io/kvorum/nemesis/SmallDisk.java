@@ -1,5 +1,6 @@
 package io.kvorum.nemesis;
 
+import io.kvorum.testing.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -43,9 +43,10 @@ final class WrongClock {
         }
     }
 
-    /** The environment of a process that is to live by this clock. */
-    List<String> environment() {
+    /** The start of a command whose process is to use this clock. */
+    List<String> wrapper() {
         return List.of(
+                "env",
                 "LD_PRELOAD=" + library().orElseThrow(),
                 "FAKETIME_TIMESTAMP_FILE=" + file,
                 "FAKETIME_CACHE_DURATION=1",

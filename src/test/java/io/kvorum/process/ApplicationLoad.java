@@ -1,7 +1,6 @@
 package io.kvorum.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.kvorum.client.GetOptions;
 import io.kvorum.client.GetResult;
@@ -10,6 +9,7 @@ import io.kvorum.client.KvConnection;
 import io.kvorum.client.ListOptions;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
+import io.kvorum.testing.Load;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,13 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.IntConsumer;
 
 /**
  * An application that shares one client among its threads, and repeats no call. Each thread makes one kind of call, and checks every
@@ -34,15 +28,12 @@ final class ApplicationLoad implements AutoCloseable {
     /** Of each kind that is written again and again: enough that every node is likely to replicate one. */
     private static final int KEYS = 16;
 
-    private static final int THREADS = 6;
     private static final int KEPT_ITEMS = 10;
     /** Leaves the processors to the nodes. */
-    private static final int PAUSE_MILLIS = 200;
+    private static final Duration THINK_TIME = Duration.ofMillis(200);
 
     private final KvConnection kv;
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(THREADS);
-    private final List<AtomicInteger> turns = new ArrayList<>();
-    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    private final Load load = new Load(PATIENCE);
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final Map<String, String> watched = new ConcurrentHashMap<>();
     private final AtomicLongArray added = new AtomicLongArray(KEYS);
@@ -62,39 +53,23 @@ final class ApplicationLoad implements AutoCloseable {
                     .ended()
                     .whenComplete((ended, failure) -> {
                         if (failure != null) {
-                            failures.add(failure);
+                            load.fail(failure);
                         }
                     });
         }
-        repeat(this::writeAndRead);
-        repeat(this::replace);
+        load.repeat(THINK_TIME, this::writeAndRead);
+        load.repeat(THINK_TIME, this::replace);
         // Two threads, so that adds also contend.
-        repeat(this::add);
-        repeat(this::add);
-        repeat(this::wakeLongPoll);
-        repeat(this::changeAndListItems);
+        load.repeat(THINK_TIME, this::add);
+        load.repeat(THINK_TIME, this::add);
+        load.repeat(THINK_TIME, this::wakeLongPoll);
+        load.repeat(THINK_TIME, this::changeAndListItems);
     }
 
     private void follow(WatchEvent event) {
         if (event.type() == WatchEvent.Type.PUT) {
             watched.put(event.key(), event.entry().text());
         }
-    }
-
-    private void repeat(IntConsumer turn) {
-        AtomicInteger done = new AtomicInteger();
-        turns.add(done);
-        Runnable next = () -> {
-            try {
-                if (failures.isEmpty()) {
-                    turn.accept(done.get());
-                    done.incrementAndGet();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                failures.add(e);
-            }
-        };
-        var unused = threads.scheduleWithFixedDelay(next, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Also reads a key from long ago, which may have changed replicas since. */
@@ -155,26 +130,17 @@ final class ApplicationLoad implements AutoCloseable {
 
     /** Waits until each thread has been through its keys once more; fails if any call has failed so far. */
     void awaitProgress() {
-        for (Map.Entry<AtomicInteger, Integer> goal :
-                turns.stream().map(done -> Map.entry(done, done.get() + KEYS)).toList()) {
-            await("the application's progress")
-                    .atMost(PATIENCE)
-                    .until(() -> !failures.isEmpty() || goal.getKey().get() > goal.getValue());
-        }
-        assertNothingFailed();
+        load.awaitTurnsOfEach(KEYS + 1);
     }
 
     void assertNothingFailed() {
-        assertThat(failures).as("failed calls").isEmpty();
+        load.assertNothingFailed();
     }
 
     /** Ends the load, and checks all that was acknowledged. */
-    void assertNothingFailedOrLost() throws InterruptedException {
+    void assertNothingFailedOrLost() {
         awaitProgress();
-        threads.shutdown();
-        assertThat(threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
-        assertNothingFailed();
+        load.close();
         acknowledged.forEach(
                 (key, value) -> assertThat(kv.get(key).text()).as(key).isEqualTo(value));
         assertItemsAreListed();
@@ -183,19 +149,16 @@ final class ApplicationLoad implements AutoCloseable {
                     .as("counter %d", i)
                     .isEqualTo(added.get(i));
             String key = "signal/" + i;
-            await("the watch of " + key)
-                    .atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> acknowledged.get(key).equals(watched.get(key)));
+            load.await("the watch of " + key, () -> acknowledged.get(key).equals(watched.get(key)));
             kv.put(key, "last");
             assertThat(polls.get(key).join().text()).isEqualTo("last");
         }
         assertNothingFailed();
-        System.out.println("Turns of each thread, with no call failed and no write lost: " + turns);
+        System.out.println(load.turns() + " turns, with no call failed and no write lost");
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        load.stop();
     }
 }

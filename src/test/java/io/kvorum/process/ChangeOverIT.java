@@ -57,13 +57,13 @@ class ChangeOverIT {
 
     @BeforeEach
     void startOpenCluster() throws IOException {
-        nodes = LocalNode.three(directory);
+        nodes = LocalNodes.three(directory).all();
         plain = nodes.stream().map(LocalNode::api).toList();
         called = plain;
         certificates = new MadeCertificates(directory.resolve("certs"));
         clients = new SteadyClients("shop/", List.of());
         shell = new OperatorShell(directory, plain, clients::awaitProgress);
-        nodes.forEach(node -> node.start(settings));
+        nodes.forEach(node -> node.start(node.jvm(), settings));
         nodes.forEach(LocalNode::awaitReady);
         awaitWhole();
         await().atMost(PATIENCE)
@@ -206,12 +206,11 @@ class ChangeOverIT {
             List<NodeApi> others = new ArrayList<>(called);
             others.remove(i);
             clients.use(others);
-            node.process().terminate();
-            assertThat(node.process().awaitExit()).isZero();
+            node.stop();
             System.out.println(node.process().output());
             Map<String, String> own = new TreeMap<>(settings);
             own.replaceAll((path, value) -> value.replace("node1", id).replace("/etc/kvorum", "etc-" + id));
-            node.start(own);
+            node.start(node.jvm(), own);
             clients.awaitProgress();
             node.awaitReady();
             awaitWhole();

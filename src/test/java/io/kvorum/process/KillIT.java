@@ -37,15 +37,15 @@ class KillIT {
     @Test
     @Tag("long")
     void three_nodes_killed_at_once_have_every_acknowledged_write() {
-        nodes = LocalNode.three(directory);
+        nodes = LocalNodes.three(directory).all();
         // Two of three, so that some writes are acknowledged by the disk engine alone.
-        nodes.subList(0, 2).forEach(LocalNode::keepRecordsOnDisk);
+        nodes.subList(0, 2).forEach(node -> node.set("storage.engine=disk"));
         kill_under_load_and_verify(1);
     }
 
     private void kill_under_load_and_verify(int rounds) {
         LastWrites writes = new LastWrites();
-        LocalNode.startAll(nodes);
+        LocalNodes.startServing(nodes);
         for (int round = 0; round < rounds; round++) {
             try (Writers writers = Writers.start(
                     writes,
@@ -53,9 +53,9 @@ class KillIT {
                     CLIENTS / nodes.size(),
                     nodes.stream().map(LocalNode::api).toList())) {
                 writers.awaitAcknowledgements(WRITES_BEFORE_KILL);
-                nodes.forEach(node -> node.process().kill());
+                nodes.forEach(LocalNode::kill);
             }
-            LocalNode.startAll(nodes);
+            LocalNodes.startServing(nodes);
             LocalNode reader = nodes.get(round % nodes.size());
             assertThat(writes.violations(reader.api()))
                     .as("round %d, %d acknowledged", round, writes.acknowledgements())

@@ -1,12 +1,10 @@
 package io.kvorum.process;
 
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.Java;
-import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
-import java.io.File;
+import io.kvorum.testing.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,81 +15,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.condition.OS;
 
-/** The packaged jar, run as a user runs it. Closing it kills what still runs. */
+/** The process of a node or a command. Closing it kills the process. */
 public final class KvorumProcess implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
-    private static final Duration EXIT = Duration.ofSeconds(60);
+    private static final int KILLED = OS.WINDOWS.isCurrentOs() ? 1 : 128 + 9;
+    private static final int REPORTED_LINES = 50;
 
     private final Process process;
-    private final Path output;
+    private final Path log;
+    private final Duration timeout;
+    private volatile boolean exitExpected;
 
-    private KvorumProcess(Process process, Path output) {
-        this.process = process;
-        this.output = output;
-    }
-
-    /**
-     * Runs {@code java -jar kvorum.jar <arguments>} with this working directory.
-     *
-     * @param directory takes the output too, under a new name for each run
-     */
-    static KvorumProcess run(Path directory, List<String> arguments) {
-        return run(Java.kvorumJar(), directory, arguments);
-    }
-
-    /** The same with the jar of any build. */
-    public static KvorumProcess run(Path jar, Path directory, List<String> arguments) {
-        return run(jar, directory, arguments, Map.of());
-    }
-
-    /** The same with further environment variables. */
-    public static KvorumProcess run(Path jar, Path directory, List<String> arguments, Map<String, String> variables) {
-        List<String> program = new ArrayList<>(List.of("-Xmx256m", ClassArchive.flag(jar), "-jar", jar.toString()));
-        program.addAll(arguments);
-        return start(directory, program, variables);
-    }
-
-    /** Runs a main class of the tests that starts several nodes of the jar, with a heap for all of them. */
-    static KvorumProcess runMain(Path directory, Class<?> main) {
-        String classPath = Java.kvorumJar()
-                + File.pathSeparator
-                + Path.of("target/test-classes").toAbsolutePath();
-        return start(
-                directory,
-                List.of("-Xmx768m", "-XX:+UseSerialGC", ClassArchive.flag(), "-cp", classPath, main.getName()),
-                Map.of());
-    }
-
-    static KvorumProcess start(Path directory, List<String> program, Map<String, String> variables) {
-        List<String> command = new ArrayList<>();
+    /** Starts a command of {@link Jvm} in the directory. Its output goes to a new file there, whose name begins with {@code name}. */
+    KvorumProcess(Path directory, String name, List<String> command, Map<String, String> variables, Duration timeout) {
+        this.timeout = timeout;
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command)).redirectErrorStream(true);
         if (Program.ignoresHangUps()) {
-            command.addAll(List.of("env", "--default-signal=HUP"));
+            builder.command().addAll(0, List.of("env", "--default-signal=HUP"));
         }
-        command.addAll(Java.shortLivedWithDefaultCollector());
-        command.addAll(program);
+        builder.environment().putAll(variables);
         try {
-            Path output = Files.createTempFile(directory, "run-", ".log");
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().putAll(variables);
-            Process process = builder.directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
+            log = Files.createTempFile(directory, name + "-", ".log");
+            process = builder.directory(directory.toRealPath().toFile())
+                    .redirectOutput(log.toFile())
                     .start();
-            return new KvorumProcess(process, output);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Waits until the node answers that it is ready; fails with its output when it exits instead. */
-    public void awaitReady(NodeApi api) {
-        await("ready").atMost(START).pollInterval(Duration.ofMillis(50)).until(() -> {
-            if (!process.isAlive()) {
-                throw new AssertionError("exited with " + process.exitValue() + ":\n" + output());
-            }
-            return api.isReady();
-        });
+    /** Starts {@code java -jar kvorum.jar ARGUMENTS}. */
+    static KvorumProcess run(Path directory, List<String> arguments) {
+        return run(Java.kvorumJar(), directory, arguments, Map.of());
+    }
+
+    /** The same with the jar of any build, and further environment variables. */
+    public static KvorumProcess run(Path jar, Path directory, List<String> arguments, Map<String, String> variables) {
+        Jvm jvm = Jvm.current().withJar(jar);
+        return new KvorumProcess(directory, "run", jvm.command(arguments), variables, jvm.timeout());
     }
 
     /** Writes a line to its standard input. */
@@ -100,7 +62,7 @@ public final class KvorumProcess implements AutoCloseable {
         process.getOutputStream().flush();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
@@ -108,47 +70,55 @@ public final class KvorumProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** SIGTERM. */
-    public void terminate() {
-        process.destroy();
+    /** Declares that an exit is no crash from now on. Ending the process or awaiting its exit implies this. */
+    public void expectExit() {
+        exitExpected = true;
     }
 
-    /** SIGHUP, as from a terminal that is closed. */
-    void hangUp() {
-        signal("HUP");
+    boolean isExitExpected() {
+        return exitExpected;
+    }
+
+    public void onExit(Runnable action) {
+        var unused = process.onExit().thenRun(action);
     }
 
     /** Sends the signal of this name, such as STOP. */
     void signal(String name) {
-        try {
-            // By the shell, because the kill of procps does not know this name in a Turkish locale.
-            new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
+        // By the shell, because the kill of procps does not know all names in a Turkish locale.
+        Shell.run("sh", "-c", "kill -s " + name + " " + pid());
     }
 
-    /** SIGKILL, and waits for the end. */
-    public void kill() {
-        process.destroyForcibly();
-        awaitExit();
+    /** Sends SIGTERM. */
+    public void terminate() {
+        expectExit();
+        process.destroy();
+    }
+
+    /** Sends SIGTERM, and requires a clean exit. */
+    void stop() {
+        terminate();
+        assertExitsWith(0);
+    }
+
+    /** Sends SIGKILL, and requires that this is what ends the process. */
+    void kill() {
+        close();
+        assertExitsWith(KILLED);
+    }
+
+    public void assertExitsWith(int status) {
+        assertThat(awaitExit()).as(this::report).isEqualTo(status);
     }
 
     /** The exit status: 128 + n when signal n ended the process. */
     public int awaitExit() {
-        try {
-            if (!process.waitFor(EXIT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError("still running after " + EXIT + ":\n" + output());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
+        expectExit();
+        process.onExit()
+                .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (isAlive()) {
+            throw new AssertionError("No exit within " + timeout + ". " + report());
         }
         return process.exitValue();
     }
@@ -156,16 +126,23 @@ public final class KvorumProcess implements AutoCloseable {
     /** Everything on stdout and stderr so far. */
     public String output() {
         try {
-            return Files.readString(output, StandardCharsets.UTF_8);
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** Its state and the end of its output, for the message of a failure. */
+    String report() {
+        List<String> lines = output().lines().toList();
+        return (isAlive() ? "The process runs" : "The exit status is " + process.exitValue()) + "; see " + log + ":\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size()));
+    }
+
     @Override
     public void close() {
-        if (process.isAlive()) {
-            kill();
-        }
+        expectExit();
+        process.destroyForcibly();
+        awaitExit();
     }
 }

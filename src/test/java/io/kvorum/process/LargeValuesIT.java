@@ -37,9 +37,10 @@ class LargeValuesIT {
 
     @Test
     void reads_that_there_is_no_memory_for_wait_or_are_refused_and_the_node_lives_on() {
-        List<LocalNode> nodes = LocalNode.three(directory);
+        List<LocalNode> nodes =
+                LocalNodes.three(directory).use(Jvm.current().withG1()).all();
         try {
-            LocalNode.startAll(nodes);
+            LocalNodes.startServing(nodes);
             LocalNode asked = nodes.get(0);
             for (int i = 0; i < VALUES; i++) {
                 NodeApi.Answer written = asked.api().put("large" + i, VALUE);
@@ -61,7 +62,7 @@ class LargeValuesIT {
 
     @Test
     void a_node_whose_memory_is_full_of_records_refuses_what_it_has_no_room_for_and_lives_on() {
-        try (LocalNode node = LocalNode.single(directory)) {
+        try (LocalNode node = LocalNode.single(directory).use(Jvm.current().withG1())) {
             node.start();
             node.awaitReady();
             NodeApi api = node.api();

@@ -3,6 +3,7 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.testing.ClassArchive;
 import io.kvorum.testing.FreePorts;
 import io.kvorum.testing.Java;
 import io.kvorum.testing.NeedsPosix;
@@ -31,6 +32,7 @@ class LocalClusterIT {
 
     private final int port = FreePorts.row(3);
     private String flags = "";
+    private String javaOptions = "";
     private Path jar = Java.kvorumJar();
     private String java = Java.executable();
 
@@ -47,9 +49,14 @@ class LocalClusterIT {
                 "CLUSTER_DATA_DIR=" + directory,
                 "CLUSTER_BASE_PORT=" + port,
                 "CLUSTER_FLAGS=" + flags,
+                "JDK_JAVA_OPTIONS=" + javaOptions,
                 "deploy/local-cluster"));
         command.addAll(List.of(arguments));
         return Program.run(command.toArray(String[]::new));
+    }
+
+    private void makeStartsCheap() {
+        javaOptions = "-XX:TieredStopAtLevel=1 -Dkvorum.warmUpSeconds=0 \"" + ClassArchive.flag() + "\"";
     }
 
     private void succeeds(String... arguments) throws Exception {
@@ -60,6 +67,7 @@ class LocalClusterIT {
     @Test
     @Tag("long")
     void one_node_is_stopped_and_killed_and_started_while_the_others_go_on() throws Exception {
+        makeStartsCheap();
         succeeds("start");
         for (int node = 0; node < 3; node++) {
             NodeApi.Answer serving = NodeApi.onLoopback(port + node).ask("/health/serving");
@@ -89,6 +97,7 @@ class LocalClusterIT {
     @Tag("long")
     @Tag("deploy")
     void a_start_of_nodes_that_refuse_each_other_succeeds_and_says_that_they_do_not_serve() throws Exception {
+        makeStartsCheap();
         flags = "--set cluster.name={id}";
 
         Program.Ended ended = localCluster("start");

@@ -2,125 +2,240 @@ package io.kvorum.process;
 
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.testing.FreePorts;
-import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.TestLoops;
-import java.io.IOException;
-import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.condition.OS;
 
-/** A node with an address and a data directory of its own, that can be started again and again as one process after another. */
-final class LocalNode implements AutoCloseable {
-    /** On a busy machine the first calls between new JVMs take longer than the default deadlines. */
-    private static final Map<String, String> PATIENT =
-            Map.of("quorum.timeoutMs", "15000", "quorum.peerTimeoutMs", "10000");
+/**
+ * A node that runs as a process, and keeps its address and data across restarts. Changes to its configuration apply from the next start.
+ * One thread at a time may control it, and any may query it.
+ */
+public final class LocalNode implements AutoCloseable {
+    /** The default data directory, below the working directory. */
+    public static final String DATA = "kv-data";
+
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final Path directory;
+    private final int number;
+    private final String address;
     private final NodeApi api;
-    private final List<String> arguments;
-    private KvorumProcess process;
+    private final Map<String, String> options = new LinkedHashMap<>();
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final AtomicLong transitions = new AtomicLong();
+    private Consumer<String> crashHandler = report -> {};
+    private int starts;
+    private volatile Jvm jvm = Jvm.current();
+    private volatile KvorumProcess process;
 
-    private LocalNode(Path directory, int port, List<String> arguments) {
+    /**
+     * @param directory the working directory, which also gets a log for each start
+     * @param address by which peers call it. For {@code localhost} the node is told only its port, as in the README
+     */
+    public LocalNode(Path directory, int number, String address) {
         this.directory = directory;
-        this.api = NodeApi.onLoopback(port);
-        this.arguments = new ArrayList<>(arguments);
+        this.number = number;
+        this.address = address;
+        this.api = new NodeApi(URI.create("http://" + address.replace("localhost", "127.0.0.1")));
+        option("--id", id()).option("--addr", address.replace("localhost", "")).option("--data-dir", DATA);
+    }
+
+    /** A node on a free port of {@code localhost}. */
+    public LocalNode(Path directory, int number) {
+        this(directory, number, "localhost:" + FreePorts.row(1));
     }
 
     static LocalNode single(Path directory) {
-        int port = FreePorts.some(1).get(0);
-        return new LocalNode(directory, port, serverArguments("node1", port));
+        return new LocalNode(directory, 1).set(TestLoops.setting("node1"));
     }
 
-    /** A further node, which asks this one to take it in. */
-    LocalNode joiner(String id) {
-        int port = FreePorts.some(1).get(0);
-        LocalNode joiner = new LocalNode(directory, port, serverArguments(id, port));
-        joiner.arguments.addAll(List.of("--join", api.base().getAuthority()));
-        return joiner;
+    public LocalNode use(Jvm other) {
+        jvm = other;
+        return this;
     }
 
-    /** Three nodes with one data directory, N=3, W=2, R=2. */
-    static List<LocalNode> three(Path directory) {
-        List<Integer> ports = FreePorts.some(3);
-        List<LocalNode> nodes = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            List<String> peers = new ArrayList<>();
-            for (int j = 0; j < 3; j++) {
-                if (j != i) {
-                    peers.add("node" + (j + 1) + "=localhost:" + ports.get(j));
-                }
-            }
-            List<String> arguments = new ArrayList<>(serverArguments("node" + (i + 1), ports.get(i)));
-            arguments.addAll(List.of("--peers", String.join(",", peers), "--n", "3", "--w", "2", "--r", "2"));
-            nodes.add(new LocalNode(directory, ports.get(i), arguments));
+    /** Replaces the jar with that of another build. */
+    public LocalNode install(Path jar) {
+        return use(jvm.withJar(jar));
+    }
+
+    /** Sets a flag of the {@code server} command. */
+    public LocalNode option(String flag, Object value) {
+        options.put(flag, value.toString());
+        return this;
+    }
+
+    /** Adds or replaces settings, each given as {@code path=value}. */
+    public LocalNode set(String... assignments) {
+        for (String assignment : assignments) {
+            String[] parts = assignment.split("=", 2);
+            settings.put(parts[0], parts[1]);
         }
-        return nodes;
+        return this;
     }
 
-    private static List<String> serverArguments(String id, int port) {
-        return List.of(
-                "server", "--id", id, "--addr", ":" + port, "--data-dir", "kv-data", "--set", TestLoops.setting(id));
+    /** On a busy machine the first calls between new JVMs take longer than the default deadlines. */
+    LocalNode withLongTimeouts() {
+        return set("quorum.timeoutMs=15000", "quorum.peerTimeoutMs=10000");
     }
 
-    /** From its next start on. */
-    void keepRecordsOnDisk() {
-        arguments.addAll(List.of("--set", "storage.engine=disk"));
+    public void unset(String path) {
+        settings.remove(path);
     }
 
-    void start() {
-        process = KvorumProcess.run(directory, arguments);
+    /** Names these nodes, other than itself, as its peers. */
+    LocalNode peers(List<LocalNode> nodes) {
+        List<String> peers = nodes.stream()
+                .filter(node -> node != this)
+                .map(node -> node.id() + "=" + node.address)
+                .toList();
+        return peers.isEmpty() ? this : option("--peers", String.join(",", peers));
     }
 
-    /** With further settings, by their paths. */
-    void start(Map<String, String> settings) {
-        List<String> all = new ArrayList<>(arguments);
-        settings.forEach((path, value) -> all.addAll(List.of("--set", path + "=" + value)));
-        process = KvorumProcess.run(directory, all);
+    /** Joins through this member, instead of naming peers. */
+    LocalNode joinThrough(LocalNode member) {
+        options.remove("--peers");
+        return option("--join", member.address);
     }
 
-    /** By {@code java -jar} with these flags, and without a class archive. */
-    void startJvm(String... flags) {
-        List<String> program = new ArrayList<>(List.of(flags));
-        program.addAll(List.of("-jar", Java.kvorumJar().toString()));
-        program.addAll(arguments);
-        PATIENT.forEach((path, value) -> program.addAll(List.of("--set", path + "=" + value)));
-        process = KvorumProcess.start(directory, program, Map.of());
+    /** The handler gets a report when a process exits unexpectedly. */
+    public void onCrash(Consumer<String> handler) {
+        crashHandler = handler;
     }
 
-    void awaitReady() {
-        process.awaitReady(api);
+    /** Starts a process, without waiting for it. */
+    public void start() {
+        start(jvm, Map.of());
     }
 
-    /** Returns once the nodes reach each other. A node that is ready may still take those for down that started after it. */
-    static void startAll(List<LocalNode> nodes) {
-        nodes.forEach(node -> node.start(PATIENT));
-        nodes.forEach(LocalNode::awaitReady);
-        await("all nodes serve and reach each other")
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> nodes.stream()
-                        .map(LocalNode::api)
-                        .allMatch(api -> api.ask("/health/serving").status() == 200 && api.reaches(nodes.size())));
+    /** The same with a JVM and further settings for this start only. */
+    public void start(Jvm once, Map<String, String> overrides) {
+        List<String> arguments = new ArrayList<>(List.of("server"));
+        options.forEach((flag, value) -> arguments.addAll(List.of(flag, value)));
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        all.putAll(overrides);
+        all.forEach((path, value) -> arguments.addAll(List.of("--set", path + "=" + value)));
+        transitions.incrementAndGet();
+        KvorumProcess started =
+                new KvorumProcess(directory, id() + "-" + ++starts, once.command(arguments), Map.of(), once.timeout());
+        process = started;
+        started.onExit(() -> {
+            if (!started.isExitExpected()) {
+                crashHandler.accept(id() + " crashed. " + started.report());
+            }
+        });
     }
 
-    NodeApi api() {
+    /** Waits for the readiness probe, and fails at once if the process exits. */
+    public void awaitReady() {
+        until("ready", () -> {
+            if (!process.isAlive()) {
+                throw new AssertionError(id() + " did not start. " + process.report());
+            }
+            return api.isReady();
+        });
+    }
+
+    /** Waits for a condition, at most for the timeout of its {@link Jvm}. */
+    public void until(String what, Callable<Boolean> condition) {
+        await(id() + " " + what)
+                .atMost(jvm.timeout())
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL)
+                .until(condition);
+    }
+
+    /** Sends SIGTERM, and requires a clean exit. */
+    public void stop() {
+        transitions.incrementAndGet();
+        process.stop();
+    }
+
+    /** Sends SIGKILL, and requires that the node was still running. */
+    public void kill() {
+        transitions.incrementAndGet();
+        process.kill();
+    }
+
+    /** Announces that the process is about to end. */
+    public void expectExit() {
+        transitions.incrementAndGet();
+        process.expectExit();
+    }
+
+    /** Sends SIGSTOP. On Linux, it also waits until the kernel shows the process as stopped. */
+    public void pause() {
+        transitions.incrementAndGet();
+        process.signal("STOP");
+        if (OS.LINUX.isCurrentOs()) {
+            Path status = Path.of("/proc/" + process.pid() + "/status");
+            until("paused", () -> Files.readString(status).contains("State:\tT"));
+        }
+    }
+
+    public void resume() {
+        process.signal("CONT");
+        transitions.incrementAndGet();
+    }
+
+    /** Counts starts, stops, pauses and resumptions, so that a client can tell whether one overlapped its call. */
+    public long transitions() {
+        return transitions.get();
+    }
+
+    /** Whether it was started and not ended on purpose. */
+    boolean shouldRun() {
+        return process != null && !process.isExitExpected();
+    }
+
+    /** What it says of each member, itself included. */
+    public JsonNode members() {
+        return api.call("GET", "/cluster/nodes", null, jvm.timeout()).body().path("nodes");
+    }
+
+    /** Whether its last call to the other was answered. */
+    public boolean reaches(LocalNode other) {
+        return members()
+                .valueStream()
+                .anyMatch(member -> member.path("id").asText().equals(other.id())
+                        && member.path("reachable").asBoolean());
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public String id() {
+        return "node" + number;
+    }
+
+    public String address() {
+        return address;
+    }
+
+    public NodeApi api() {
         return api;
     }
 
-    /** Whether a new connection is taken; connections that were made before may live on. */
-    boolean acceptsConnections() {
-        try (Socket socket = new Socket(api.base().getHost(), api.base().getPort())) {
-            return socket.isConnected();
-        } catch (IOException refused) {
-            return false;
-        }
+    public Jvm jvm() {
+        return jvm;
     }
 
-    KvorumProcess process() {
+    /** The latest process. */
+    public KvorumProcess process() {
         return process;
     }
 

@@ -164,7 +164,8 @@ class LostZoneIT {
 
     private void start(String zone, List<Integer> numbers, JsonObject cluster) throws IOException {
         if (!zones.containsKey(zone)) {
-            zones.put(zone, KvorumProcess.runMain(directory, ZoneMain.class));
+            Jvm jvm = Jvm.current().withFlags("-Xmx768m");
+            zones.put(zone, new KvorumProcess(directory, zone, jvm.command(ZoneMain.class), Map.of(), jvm.timeout()));
             processes.add(zones.get(zone));
         }
         for (int number : numbers) {

@@ -5,14 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.kvorum.testing.FreePorts;
-import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.NodeApi.Answer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,15 +23,14 @@ class MoveMemoryIT {
     @TempDir
     private Path directory;
 
-    private final List<Integer> ports = FreePorts.some(2);
-
     @Test
     void a_second_copy_that_does_not_fit_is_refused_with_the_figures_until_keys_are_deleted() {
-        NodeApi api = NodeApi.onLoopback(ports.get(0));
-        try (KvorumProcess first = start(0);
-                KvorumProcess second = start(1)) {
-            first.awaitReady(api);
-            second.awaitReady(NodeApi.onLoopback(ports.get(1)));
+        try (LocalNode first = node(0);
+                LocalNode second = node(1)) {
+            List<LocalNode> nodes = List.of(first, second);
+            nodes.forEach(node -> node.peers(nodes).start());
+            nodes.forEach(LocalNode::awaitReady);
+            NodeApi api = first.api();
             JsonNode plan = await().atMost(PATIENCE)
                     .until(() -> setTwoCopies(api, true), answer -> answer.status() == 200)
                     .body();
@@ -57,7 +53,7 @@ class MoveMemoryIT {
             await().atMost(PATIENCE)
                     .until(() -> api.health().body().at("/quorum/n").asInt() == 2);
             assertThat(api.get("k" + (keys - 1), "?r=all").value()).isEqualTo(VALUE);
-            assertThat(first.output() + second.output()).doesNotContain("OutOfMemoryError");
+            assertThat(first.process().output() + second.process().output()).doesNotContain("OutOfMemoryError");
         }
     }
 
@@ -69,13 +65,10 @@ class MoveMemoryIT {
                 PATIENCE);
     }
 
-    private KvorumProcess start(int number) {
-        String peer = "node" + (1 - number) + "=localhost:" + ports.get(1 - number);
-        String flags =
-                "server --id node%d --addr :%d --data-dir kv-data --n 1 --set quorum.peerTimeoutMs=5000 --peers %s"
-                        .formatted(number, ports.get(number), peer);
-        // This variable overrides the command line's heap.
-        return KvorumProcess.run(
-                Java.kvorumJar(), directory, List.of(flags.split(" ", -1)), Map.of("_JAVA_OPTIONS", "-Xmx64m"));
+    private LocalNode node(int number) {
+        return new LocalNode(directory, number)
+                .use(Jvm.current().withG1().withFlags("-Xmx64m"))
+                .option("--n", 1)
+                .set("quorum.peerTimeoutMs=5000");
     }
 }

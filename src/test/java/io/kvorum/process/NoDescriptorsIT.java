@@ -8,7 +8,6 @@ import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ class NoDescriptorsIT {
     void disk_node_serves_again_by_itself_and_has_lost_nothing(@TempDir Path directory) throws Exception {
         assumeTrue(Program.isInstalled("prlimit"), "prlimit is not installed");
         try (LocalNode node = LocalNode.single(directory)) {
-            node.keepRecordsOnDisk();
-            node.start(Map.of("quorum.timeoutMs", "15000"));
+            node.set("storage.engine=disk", "quorum.timeoutMs=15000").start();
             node.awaitReady();
             NodeApi api = node.api();
             assertThat(api.put("first", LARGE).status()).isEqualTo(200);

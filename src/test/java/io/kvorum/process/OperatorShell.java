@@ -3,8 +3,6 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvorum.testing.ClassArchive;
-import io.kvorum.testing.Java;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.Program;
 import java.io.IOException;
@@ -32,11 +30,7 @@ final class OperatorShell {
         this.awaitRequests = awaitRequests;
         Files.createSymbolicLink(directory.resolve("deploy"), Path.of("deploy").toAbsolutePath());
         preamble.add("set -eo pipefail; export no_proxy=localhost; cd '" + directory + "'");
-        preamble.add("kvorum() { '"
-                + String.join(
-                        "' '",
-                        Java.shortLived(
-                                ClassArchive.flag(), "-jar", Java.kvorumJar().toString())) + "' \"$@\"; }");
+        preamble.add("kvorum() { '" + String.join("' '", Jvm.current().command(List.of())) + "' \"$@\"; }");
     }
 
     /** A line that ends with "# prints TEXT" or "# no longer grows" is a check, and must come true. */

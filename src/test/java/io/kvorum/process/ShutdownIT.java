@@ -7,6 +7,8 @@ import io.kvorum.testing.LastWrites;
 import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi.Answer;
 import io.kvorum.testing.Writers;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,8 +44,7 @@ class ShutdownIT {
         LastWrites writes = new LastWrites();
         try (Writers writers = Writers.start(writes, "load", 8, List.of(node.api()))) {
             writers.awaitAcknowledgements(300);
-            node.process().terminate();
-            assertThat(node.process().awaitExit()).as(node.process().output()).isZero();
+            node.stop();
         }
         node.start();
         node.awaitReady();
@@ -54,12 +55,11 @@ class ShutdownIT {
     @Tag("long")
     void a_clean_stop_keeps_the_actor_and_a_kill_changes_it() {
         String first = actor("before");
-        node.process().terminate();
-        assertThat(node.process().awaitExit()).as(node.process().output()).isZero();
+        node.stop();
         node.start();
         node.awaitReady();
         assertThat(actor("after a clean stop")).isEqualTo(first);
-        node.process().kill();
+        node.kill();
         node.start();
         node.awaitReady();
         assertThat(actor("after a kill")).isNotEqualTo(first);
@@ -80,7 +80,7 @@ class ShutdownIT {
             assertThat(node.process().isAlive()).isTrue();
             assertThat(put.finish()).contains(" 200 ");
         }
-        assertThat(node.process().awaitExit()).as(node.process().output()).isZero();
+        node.process().assertExitsWith(0);
         node.start();
         node.awaitReady();
         assertThat(node.api().get("slow").value()).isEqualTo("finished");
@@ -102,12 +102,12 @@ class ShutdownIT {
     @Tag("long")
     void a_closed_terminal_stops_the_node_gracefully_however_often_it_says_so() {
         try (SlowPut put = SlowPut.begin(node.api(), "slow", "finished")) {
-            node.process().hangUp();
+            node.process().signal("HUP");
             awaitNoMoreConnections();
-            node.process().hangUp();
+            node.process().signal("HUP");
             assertThat(put.finish()).contains(" 200 ");
         }
-        assertThat(node.process().awaitExit()).as(node.process().output()).isZero();
+        node.process().assertExitsWith(0);
         assertThat(node.process().output()).contains("Stopped cleanly");
     }
 
@@ -115,15 +115,14 @@ class ShutdownIT {
     @Test
     @Tag("long")
     void a_stop_while_the_node_reads_its_log_is_no_failure() throws Exception {
-        node.process().kill();
+        node.kill();
         Path snapshot = directory.resolve("kv-data/node1/snapshot.json");
         Files.deleteIfExists(snapshot);
         assertThat(new ProcessBuilder("mkfifo", snapshot.toString()).start().waitFor())
                 .isZero();
         node.start();
-        await("listening").atMost(Duration.ofSeconds(60)).until(node::acceptsConnections);
-        node.process().terminate();
-        assertThat(node.process().awaitExit()).as(node.process().output()).isZero();
+        await("listening").atMost(Duration.ofSeconds(60)).until(this::acceptsConnections);
+        node.stop();
 
         Files.delete(snapshot);
         node.start();
@@ -131,6 +130,15 @@ class ShutdownIT {
     }
 
     private void awaitNoMoreConnections() {
-        await("closed port").atMost(Duration.ofSeconds(10)).until(() -> !node.acceptsConnections());
+        await("closed port").atMost(Duration.ofSeconds(10)).until(() -> !acceptsConnections());
+    }
+
+    private boolean acceptsConnections() {
+        try (Socket socket =
+                new Socket(node.api().base().getHost(), node.api().base().getPort())) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
     }
 }

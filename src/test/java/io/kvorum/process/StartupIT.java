@@ -94,7 +94,7 @@ class StartupIT {
     /** A warning that everybody gets at first teaches people to overlook the next one. */
     @Test
     void the_first_node_of_a_new_cluster_warns_of_nothing() {
-        try (LocalNode first = LocalNode.three(directory).get(0)) {
+        try (LocalNode first = LocalNodes.three(directory).node(1)) {
             first.start();
             first.awaitReady();
             await("looking for the others")

@@ -69,8 +69,7 @@ final class SystemdMachine implements AutoCloseable {
 
     void stop() {
         if (isRunning()) {
-            process.terminate();
-            assertThat(process.awaitExit()).isZero();
+            process.stop();
         }
     }
 

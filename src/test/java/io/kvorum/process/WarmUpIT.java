@@ -3,8 +3,9 @@ package io.kvorum.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvorum.testing.ClassArchive;
+import io.kvorum.testing.NeedsPosix;
 import io.kvorum.testing.NodeApi;
+import io.kvorum.testing.TestLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A restarted or joining node meets its first calls with warm code, and its warm-up leaves no trace. */
 @Tag("long")
+@NeedsPosix
 class WarmUpIT {
     private static final String NO_HURRY = "-Dkvorum.warmUpSeconds=300";
     private static final String SMALLEST_HEAP = "-Xmx160m";
@@ -34,11 +36,11 @@ class WarmUpIT {
 
     @BeforeEach
     void startThreeAndStopOne() {
-        nodes = LocalNode.three(directory);
+        nodes = LocalNodes.three(directory).all();
         restarted = nodes.get(2);
-        restarted.keepRecordsOnDisk();
+        restarted.set("storage.engine=disk");
         scratch = directory.resolve("kv-data/node3/warm-up.tmp");
-        LocalNode.startAll(nodes);
+        LocalNodes.startServing(nodes);
         assertThat(restarted.api().put("mine", "kept", "?w=3").status()).isEqualTo(200);
         restarted.process().terminate();
         restarted.process().awaitExit();
@@ -56,7 +58,7 @@ class WarmUpIT {
     void an_idle_node_is_warm_for_every_kind_of_call_and_shows_nothing_of_it() throws IOException {
         Files.writeString(
                 Files.createDirectories(scratch.resolve("warm-up-1")).resolve("snapshot.json"), "left by a kill");
-        restarted.startJvm(NO_HURRY, SMALLEST_HEAP, "-Xlog:class+load:file=classes.log");
+        start(restarted, NO_HURRY, SMALLEST_HEAP, "-Xlog:class+load:file=classes.log");
         NodeApi api = restarted.api();
         await().atMost(PATIENCE).until(() -> api.ask("/health/serving").status() == 200);
 
@@ -81,25 +83,24 @@ class WarmUpIT {
     void a_taken_port_a_signal_or_the_loss_of_a_peer_ends_the_warm_up() throws IOException {
         try (ServerSocket other =
                 new ServerSocket(restarted.api().base().getPort(), 1, InetAddress.getLoopbackAddress())) {
-            restarted.startJvm(NO_HURRY, ClassArchive.flag());
+            start(restarted, NO_HURRY);
             assertThat(restarted.process().awaitExit()).isNotZero();
             assertThat(restarted.process().output())
                     .contains(":" + other.getLocalPort())
                     .doesNotContain("Warming up");
         }
 
-        restarted.startJvm(NO_HURRY, ClassArchive.flag());
+        start(restarted, NO_HURRY);
         await().atMost(PATIENCE).until(() -> Files.exists(scratch.resolve("warm-up-1")));
-        restarted.process().terminate();
-        assertThat(restarted.process().awaitExit()).isZero();
+        restarted.stop();
 
-        restarted.startJvm(NO_HURRY, ClassArchive.flag());
+        start(restarted, NO_HURRY);
         await().atMost(PATIENCE)
                 .until(() -> restarted.process().output().contains("Warming up")
                         && Files.exists(scratch.resolve("warm-up-1")));
-        restarted.process().signal("STOP");
-        nodes.get(0).process().kill();
-        restarted.process().signal("CONT");
+        restarted.pause();
+        nodes.get(0).kill();
+        restarted.resume();
         await().atMost(PATIENCE)
                 .until(() -> restarted.api().ask("/health/serving").status() == 200);
         assertThat(restarted.process().output())
@@ -111,18 +112,23 @@ class WarmUpIT {
     @Test
     void a_new_node_warms_up_before_it_joins_and_survives_a_kill_meanwhile() {
         Path own = directory.resolve("kv-data/node4/warm-up.tmp");
-        try (LocalNode joiner = nodes.get(0).joiner("node4")) {
-            joiner.startJvm(NO_HURRY, ClassArchive.flag());
+        try (LocalNode joiner = new LocalNode(directory, 4)) {
+            joiner.joinThrough(nodes.get(0)).withLongTimeouts().set(TestLoops.setting(joiner.id()));
+            start(joiner, NO_HURRY);
             await().atMost(PATIENCE).until(() -> Files.exists(own.resolve("warm-up-1")));
-            joiner.process().kill();
+            joiner.kill();
             assertThat(nodes.get(0).api().ask("/cluster/status").text()).doesNotContain("node4");
 
-            joiner.startJvm("-Dkvorum.warmUpSeconds=1", ClassArchive.flag());
+            start(joiner, "-Dkvorum.warmUpSeconds=1");
             await().atMost(PATIENCE)
                     .until(() -> joiner.api().ask("/health/serving").status() == 200);
 
             assertThat(joiner.api().get("mine").value()).isEqualTo("kept");
         }
+    }
+
+    private static void start(LocalNode node, String... flags) {
+        node.use(Jvm.current().withG1().withFlags(flags)).start();
     }
 
     private List<String> ownClasses() throws IOException {

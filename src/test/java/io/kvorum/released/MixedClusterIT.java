@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvorum.config.BuildVersion;
+import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.EventSource;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.Java;
@@ -56,7 +57,7 @@ class MixedClusterIT {
     void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
+        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             cluster.startFounders(released, today);
             List<NodeApi> all = cluster.founders();
             keys.write("at first: ", all);
@@ -65,12 +66,12 @@ class MixedClusterIT {
                 assertNewRequestsAreRefused(cluster.api(2));
             }
 
-            cluster.kill(1);
+            cluster.node(1).kill();
             keys.write("without the released one: ", all.subList(1, 3), "2");
             cluster.start(today, 1);
             awaitHeldByAll(keys, "without the released one: ", all);
 
-            cluster.stop(2);
+            cluster.node(2).stop();
             keys.write("without the one of today: ", List.of(all.get(0), all.get(2)), "2");
             cluster.start(released, 2);
             awaitHeldByAll(keys, "without the one of today: ", all);
@@ -102,7 +103,7 @@ class MixedClusterIT {
     void nodes_of_either_build_join_and_leave_by_way_of_the_other(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 2)) {
+        try (LocalNodes cluster = keys.cluster(directory, 3, 2)) {
             cluster.startFounders(released, today);
             keys.write("of three: ", cluster.founders());
 
@@ -128,7 +129,7 @@ class MixedClusterIT {
     void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 1)) {
+        try (LocalNodes cluster = keys.cluster(directory, 3, 1)) {
             cluster.startFounders(released);
             keys.write("of three: ", cluster.founders());
 
@@ -146,20 +147,22 @@ class MixedClusterIT {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("ofLowerLevels")
+    @Tag("full")
     void a_released_node_that_comes_late_to_a_new_cluster_is_told_what_to_install(Release release) {
         SampleKeys keys = new LwwKeys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
-            cluster.launch(today, 1);
+        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
 
-            cluster.launch(release.jar(), 3);
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.log(3))
-                    .contains("Upgrade node3 to version " + BuildVersion.read() + " or later"));
+            cluster.node(3).install(release.jar()).start();
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.node(3).process().output())
+                            .contains("Upgrade node3 to version " + BuildVersion.read() + " or later"));
             assertThat(cluster.api(2).put("text", "Ada", "?w=all").status()).isNotEqualTo(200);
             assertThat(cluster.api(2).get("session").value()).isEqualTo("Ada");
 
-            cluster.stop(3);
+            cluster.node(3).stop();
             cluster.start(today, 3);
             keys.write("of three: ", cluster.founders());
             assertFoundByWayOfAll(keys, "of three: ", cluster.founders());
@@ -174,8 +177,8 @@ class MixedClusterIT {
     @MethodSource("ofTheCurrentLevel")
     void a_released_node_of_the_current_level_may_come_late_to_a_new_cluster(Release release) {
         SampleKeys keys = release.keys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
-            cluster.launch(today, 1);
+        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
+            cluster.node(1).install(today).start();
             cluster.start(today, 2);
             assertThat(cluster.api(1).put("session", "Ada", "?ttl=1h").status()).isEqualTo(200);
 
@@ -196,7 +199,7 @@ class MixedClusterIT {
             throws InterruptedException, ExecutionException {
         Path released = release.jar();
         LwwKeys keys = new LwwKeys();
-        try (NodeProcesses cluster = new NodeProcesses(directory, keys, 3, 0)) {
+        try (LocalNodes cluster = keys.cluster(directory, 3, 0)) {
             // Two nodes of today could found the cluster without a released one that starts slowly.
             cluster.startFounders(released, today);
             keys.write("one: ", cluster.founders());
@@ -301,8 +304,8 @@ class MixedClusterIT {
     }
 
     /** @param at a node of the other build */
-    private static void assertCommandsWork(NodeProcesses cluster, Release release, Path jar, int at) {
-        String server = " --timeout 30000 --server " + cluster.address(at);
+    private static void assertCommandsWork(LocalNodes cluster, Release release, Path jar, int at) {
+        String server = " --timeout 30000 --server " + cluster.node(at).address();
         String key = "command/" + at;
         cluster.command(jar, "put " + key + " Ada --if-absent --ttl 1h" + server);
         assertThat(cluster.command(jar, "get " + key + server)).isEqualTo("Ada\n");

@@ -2,6 +2,7 @@ package io.kvorum.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -32,14 +33,18 @@ public final class ReleasedFiles {
     /** Lets the jar of that build write them anew. */
     public static void write(Release build, Path scratch) throws IOException {
         Files.createDirectories(build.files());
-        try (NodeProcesses cluster = new NodeProcesses(scratch, build.keys(), 1, 0)) {
+        try (LocalNodes cluster = build.keys().cluster(scratch, 1, 0)) {
             cluster.startFounders(build.jar());
             build.keys().write(SET, cluster.founders());
             String image = "{\"valueBase64\":\"/9gABw==\",\"contentType\":\"image/jpeg\"}";
             assertThat(Http.putJson(cluster.api(1).base() + "/kv/image", image).status())
                     .isEqualTo(200);
-            cluster.command(build.jar(), "backup " + BACKUP + " --server " + cluster.address(1));
-            cluster.command(build.jar(), "export " + EXPORT + " --server " + cluster.address(1));
+            cluster.command(
+                    build.jar(),
+                    "backup " + BACKUP + " --server " + cluster.node(1).address());
+            cluster.command(
+                    build.jar(),
+                    "export " + EXPORT + " --server " + cluster.node(1).address());
             writeAccounts(build, cluster);
             if (build.knowsLevel7()) {
                 writeScheduled(build, cluster, scratch);
@@ -50,16 +55,18 @@ public final class ReleasedFiles {
         }
     }
 
-    private static void writeScheduled(Release build, NodeProcesses cluster, Path scratch) throws IOException {
+    private static void writeScheduled(Release build, LocalNodes cluster, Path scratch) throws IOException {
         Path backups = Files.createDirectory(scratch.resolve("backups"));
-        cluster.command(build.jar(), "backup --dir backups --compress --server " + cluster.address(1));
+        cluster.command(
+                build.jar(),
+                "backup --dir backups --compress --server " + cluster.node(1).address());
         try (DirectoryStream<Path> written = Files.newDirectoryStream(backups, "*.gz")) {
             Files.copy(
                     written.iterator().next(), build.files().resolve(SCHEDULED), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
-    private static void writeAccounts(Release build, NodeProcesses cluster) throws IOException {
+    private static void writeAccounts(Release build, LocalNodes cluster) throws IOException {
         JsonObject tokens = new JsonObject();
         for (String account :
                 List.of("shop --read shop/ --write shop/ --expires 2120-12-24", "root --all", "gone --all")) {

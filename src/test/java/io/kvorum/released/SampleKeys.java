@@ -1,8 +1,10 @@
 package io.kvorum.released;
 
+import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.NodeApi;
 import io.kvorum.testing.NodeApi.Answer;
 import io.kvorum.version.ConflictPolicy;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,11 @@ public abstract class SampleKeys {
                 "conflicts=" + policy().name().toLowerCase(Locale.ROOT),
                 "quorum.timeoutMs=15000",
                 "quorum.peerTimeoutMs=10000");
+    }
+
+    /** A cluster with those settings, not yet started. */
+    LocalNodes cluster(Path directory, int founders, int spares) {
+        return LocalNodes.ofAnyBuild(directory, founders, spares).set(settings().toArray(String[]::new));
     }
 
     /** Writes a set to all replicas, by way of each of these nodes in turn. */

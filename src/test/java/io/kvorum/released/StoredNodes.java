@@ -3,6 +3,8 @@ package io.kvorum.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvorum.process.LocalNode;
+import io.kvorum.process.LocalNodes;
 import io.kvorum.testing.Http;
 import io.kvorum.testing.NodeApi;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -48,7 +51,7 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
     /** Lets the jar of that build write them anew. */
     void write(Path scratch) throws IOException {
         Path jar = build.jar();
-        try (NodeProcesses cluster = new NodeProcesses(scratch, build.keys(), nodes, 0)) {
+        try (LocalNodes cluster = build.keys().cluster(scratch, nodes, 0)) {
             if (onDisk) {
                 cluster.set("storage.engine=disk");
             }
@@ -61,19 +64,19 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
             if (build.knowsLevel5() && nodes > 1 && killed) {
                 moveAndPurge(cluster, scratch);
             }
-            cluster.stopFounders();
+            cluster.all().forEach(LocalNode::stop);
             cluster.startFounders(jar);
             writeSet(SETS.get(1), apis);
             if (build.knowsLevel6() && nodes > 1) {
                 awaitAdvance(cluster, scratch);
             }
             if (killed) {
-                cluster.killFounders();
+                cluster.all().forEach(LocalNode::kill);
             } else {
-                cluster.stopFounders();
+                cluster.all().forEach(LocalNode::stop);
             }
         }
-        pack(scratch.resolve(NodeProcesses.DATA));
+        pack(scratch.resolve(LocalNode.DATA));
     }
 
     private void writeSet(String set, List<NodeApi> apis) {
@@ -84,26 +87,26 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
     }
 
     /** Runs the nodes with short deadlines, because those bound how long a tombstone is kept at least. */
-    private void purgeATombstone(NodeProcesses cluster) {
-        String[] hurried = {
-            "quorum.timeoutMs=2000",
-            "quorum.peerTimeoutMs=1500",
-            "quorum.maxTimeoutMs=2000",
-            "clock.maxSkewMs=1000",
-            "tombstones.keepSeconds=36"
-        };
-        cluster.startFoundersWith(build.jar(), hurried);
+    private void purgeATombstone(LocalNodes cluster) {
+        Map<String, String> hurried = Map.of(
+                "quorum.timeoutMs", "2000",
+                "quorum.peerTimeoutMs", "1500",
+                "quorum.maxTimeoutMs", "2000",
+                "clock.maxSkewMs", "1000",
+                "tombstones.keepSeconds", "36");
+        cluster.all().forEach(node -> node.start(node.jvm().withJar(build.jar()), hurried));
+        cluster.awaitSettled();
         String url = cluster.api(1).base() + "/kv/purged?w=all";
         await().atMost(PATIENCE).until(() -> Http.put(url, "gone").status() == 200);
         await().atMost(PATIENCE).until(() -> Http.delete(url).status() == 200);
         await().atMost(PATIENCE).until(() -> cluster.founders().stream()
                 .allMatch(node -> node.fetch("purged").status() == 404));
-        cluster.stopFounders();
+        cluster.all().forEach(LocalNode::stop);
     }
 
     /** Writes until the incarnation of node1 advances. */
-    private static void awaitAdvance(NodeProcesses cluster, Path scratch) throws IOException {
-        Path incarnations = scratch.resolve(NodeProcesses.DATA).resolve("node1/lives.json");
+    private static void awaitAdvance(LocalNodes cluster, Path scratch) throws IOException {
+        Path incarnations = scratch.resolve(LocalNode.DATA).resolve("node1/lives.json");
         String before = new JsonObject(Files.readString(incarnations)).getString("own");
         await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
             cluster.api(1).put("busy", "yes", "?w=all");
@@ -112,11 +115,11 @@ record StoredNodes(Release build, int nodes, boolean killed, boolean onDisk) {
     }
 
     /** Leaves an elected layout and a promise floor in the files. Nodes purge a deleted reserved key only after a minute. */
-    private void moveAndPurge(NodeProcesses cluster, Path scratch) {
+    private void moveAndPurge(LocalNodes cluster, Path scratch) {
         String layout = cluster.api(1).base() + "/cluster/layout";
         Http.Answer plan = LwwKeys.served(() -> Http.post(layout, JsonObject.of("w", nodes)));
         assertThat(plan.status()).as(plan.body()).isEqualTo(200);
-        Path floor = scratch.resolve(NodeProcesses.DATA).resolve("node1/floor.json");
+        Path floor = scratch.resolve(LocalNode.DATA).resolve("node1/floor.json");
         await().atMost(PATIENCE)
                 .until(() -> Files.exists(floor) && Http.get(layout).json().getValue("next") == null);
     }

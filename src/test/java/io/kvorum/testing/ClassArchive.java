@@ -1,12 +1,17 @@
 package io.kvorum.testing;
 
+import io.kvorum.cli.NodeTraining;
+import io.kvorum.cli.warmup.ClassArchiver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
 
 /**
  * An archive of a jar's classes, which halves the start of each of the hundreds of nodes that the tests run. Test processes share
@@ -24,6 +29,10 @@ public final class ClassArchive {
 
     /** The flag of a JVM that runs the jar of any build. */
     public static synchronized String flag(Path jar) {
+        if (!System.getProperty("java.vm.info", "").contains("sharing")) {
+            // This JDK lacks the base archive that ours would extend.
+            return "-Xshare:auto";
+        }
         Path archives = Path.of("target", "class-archives").toAbsolutePath();
         Path directory = archives.resolve(jar.getFileName() + "-" + Runtime.version());
         try {
@@ -52,14 +61,9 @@ public final class ClassArchive {
         Path log = directory.resolve("node.log");
         Directories.remove(directory);
         Files.createDirectories(directory);
-        Process node = new ProcessBuilder(Java.shortLived(
-                        "-XX:ArchiveClassesAtExit=" + archive,
-                        "-jar",
-                        jar.toString(),
-                        "server",
-                        "--stop-when-ready",
-                        "--addr=127.0.0.1:0",
-                        "--data-dir=" + directory.resolve("data")))
+        List<String> command = new ArrayList<>(Java.shortLived("-Xmx512m", "-XX:ArchiveClassesAtExit=" + archive));
+        command.addAll(training(jar, Files.createDirectory(directory.resolve("data"))));
+        Process node = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -67,6 +71,20 @@ public final class ClassArchive {
             node.destroyForcibly();
             throw new AssertionError("No archive of classes was made, see " + log);
         }
+        // The JVM leaves it read-only, and Windows deletes no such file.
+        archive.toFile().setWritable(true);
         return archive;
+    }
+
+    /** A jar's own training also covers calls between nodes. Older jars lack it, and on JDKs with an AOT cache it runs too long. */
+    private static List<String> training(Path jar, Path data) throws IOException {
+        String main = NodeTraining.class.getName();
+        try (JarFile classes = new JarFile(jar.toFile())) {
+            if (classes.getEntry(main.replace('.', '/') + ".class") != null && !ClassArchiver.hasAotCache()) {
+                return List.of("-cp", jar.toString(), main, data.toString());
+            }
+        }
+        return List.of(
+                "-jar", jar.toString(), "server", "--stop-when-ready", "--addr=127.0.0.1:0", "--data-dir=" + data);
     }
 }

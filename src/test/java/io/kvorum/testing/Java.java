@@ -26,20 +26,13 @@ public final class Java {
 
     /** That {@code java} for a process that lives for seconds: what compiler and collector do for long lives only costs. */
     public static List<String> shortLived(String... arguments) {
-        List<String> command = shortLivedWithDefaultCollector();
-        command.add("-XX:+UseSerialGC");
-        command.addAll(List.of(arguments));
-        return List.copyOf(command);
-    }
-
-    /** The same for tests of memory, which depend on the collector. The caller adds its arguments to the list. */
-    public static List<String> shortLivedWithDefaultCollector() {
-        List<String> command =
-                new ArrayList<>(List.of(executable(), "-XX:TieredStopAtLevel=1", "-Dkvorum.warmUpSeconds=0"));
+        List<String> command = new ArrayList<>(
+                List.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dkvorum.warmUpSeconds=0"));
         if (HAS_HUGE_PAGES) {
             command.add("-XX:+UseTransparentHugePages");
         }
-        return command;
+        command.addAll(List.of(arguments));
+        return List.copyOf(command);
     }
 
     private static boolean hasHugePages() {

@@ -16,12 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * {@link SteadyClients}, and beside them one client that in each turn adds to a counter, replaces a value under a condition, creates an
@@ -32,12 +26,10 @@ public final class MixedLoad implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ITEMS = "items/";
     private static final int KEPT_ITEMS = 10;
-    private static final int PAUSE_MILLIS = 50;
+    private static final Duration THINK_TIME = Duration.ofMillis(50);
 
     private final SteadyClients plain;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    private final Lock lock = new ReentrantLock(true);
-    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    private final Load load = new Load(PATIENCE);
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
     private final List<String> items = new ArrayList<>();
     private List<NodeApi> nodes;
@@ -52,7 +44,7 @@ public final class MixedLoad implements AutoCloseable {
         this.nodes = nodes;
         watchAt(watching);
         plain = new SteadyClients("plain", nodes);
-        var unused = thread.scheduleWithFixedDelay(this::takeTurn, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        load.repeat(THINK_TIME, unused -> takeTurn());
     }
 
     /** Resumes the watch at other nodes, as a client does whose load balancer has dropped the one that it was at. */
@@ -77,20 +69,13 @@ public final class MixedLoad implements AutoCloseable {
     }
 
     private void takeTurn() {
-        lock.lock();
-        try {
-            if (!nodes.isEmpty() && failures.isEmpty()) {
-                int turn = turns + 1;
-                add(turn);
-                replace(turn);
-                changeItems(turn);
-                assertThat(listed()).as("listed in turn %d", turn).isEqualTo(items);
-                turns = turn;
-            }
-        } catch (AssertionError | RuntimeException e) {
-            failures.add(e);
-        } finally {
-            lock.unlock();
+        if (!nodes.isEmpty()) {
+            int turn = turns + 1;
+            add(turn);
+            replace(turn);
+            changeItems(turn);
+            assertThat(listed()).as("listed in turn %d", turn).isEqualTo(items);
+            turns = turn;
         }
     }
 
@@ -141,22 +126,16 @@ public final class MixedLoad implements AutoCloseable {
     /** Returns when no request is under way at any other node. */
     public void use(List<NodeApi> others) {
         plain.use(others);
-        lock.lock();
-        try {
-            nodes = others;
-        } finally {
-            lock.unlock();
-        }
+        load.whilePaused(() -> nodes = others);
     }
 
     /** Waits for some more requests of each kind, and until the watch has told of them; fails if any has failed so far. */
     public void awaitProgress() {
         int wanted = turns + 3;
         plain.awaitProgress();
-        await("turns").atMost(PATIENCE).until(() -> !failures.isEmpty() || turns >= wanted);
-        assertThat(failures).as("failed requests").isEmpty();
+        load.await("turns", () -> turns >= wanted);
         String item = item(wanted);
-        await("the watch").atMost(PATIENCE).until(() -> watched.stream().anyMatch(key -> key.compareTo(item) >= 0));
+        load.await("the watch", () -> watched.stream().anyMatch(key -> key.compareTo(item) >= 0));
     }
 
     private static String item(int turn) {
@@ -168,7 +147,7 @@ public final class MixedLoad implements AutoCloseable {
         awaitProgress();
         plain.assertNothingFailedOrLost(node);
         use(List.of());
-        assertThat(failures).as("failed requests").isEmpty();
+        load.assertNothingFailed();
         assertThat(node.get("guarded").value()).isEqualTo("turn " + turns);
         await("the watch").atMost(PATIENCE).untilAsserted(() -> assertThat(watched)
                 .containsExactlyInAnyOrderElementsOf(items));
@@ -176,8 +155,7 @@ public final class MixedLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        use(List.of());
-        thread.shutdownNow();
+        load.stop();
         plain.close();
         watcher.close();
     }

@@ -1,22 +1,18 @@
 package io.kvorum.testing;
 
-import static org.awaitility.Awaitility.await;
-
 import io.kvorum.testing.NodeApi.Answer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Clients that write without a pause until they are closed, each to one node, and book every answer. Every fourth write makes a new key,
- * the others go over old ones. A client whose node can no longer be connected to is done.
+ * A workload for durability. Each client writes to one node without think time, and records every answer. Every fourth write creates a
+ * key, and the others overwrite. A client ends when its node refuses connections.
  */
 public final class Writers implements AutoCloseable {
     private static final int OVERWRITTEN_KEYS = 8;
 
     private final LastWrites writes;
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean closed;
+    private final Load load = new Load(Duration.ofSeconds(60));
 
     private Writers(LastWrites writes) {
         this.writes = writes;
@@ -32,43 +28,26 @@ public final class Writers implements AutoCloseable {
         for (int i = 0; i < perNode * nodes.size(); i++) {
             NodeApi node = nodes.get(i % nodes.size());
             String client = prefix + "/" + i;
-            Thread thread = new Thread(() -> writers.write(client, node), "writer " + client);
-            thread.setDaemon(true);
-            thread.start();
-            writers.threads.add(thread);
+            writers.load.repeatWhile(turn -> writers.write(client, node, turn).status() != Answer.NOT_SENT);
         }
         return writers;
     }
 
-    private void write(String client, NodeApi node) {
-        for (int i = 0; !closed; i++) {
-            String key = client + (i % 4 == 0 ? "/new" + i : "/over" + i % OVERWRITTEN_KEYS);
-            String value = client + "=" + i;
-            Answer answer = node.put(key, value);
-            writes.record(key, value, answer);
-            if (answer.status() == Answer.NOT_SENT) {
-                return;
-            }
-        }
+    private Answer write(String client, NodeApi node, int turn) {
+        String key = client + (turn % 4 == 0 ? "/new" + turn : "/over" + turn % OVERWRITTEN_KEYS);
+        String value = client + "=" + turn;
+        Answer answer = node.put(key, value);
+        writes.record(key, value, answer);
+        return answer;
     }
 
-    /** Waits until this many more writes were acknowledged than when it was called. */
     public void awaitAcknowledgements(int more) {
-        int wanted = writes.acknowledgements() + more;
-        await("acknowledged writes").atMost(Duration.ofSeconds(60)).until(() -> writes.acknowledgements() >= wanted);
+        load.awaitMore("acknowledged writes", writes::acknowledgements, more);
     }
 
-    /** Waits for the writes under way; after it all answers are booked. */
+    /** Returns once all answers are recorded. */
     @Override
     public void close() {
-        closed = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        load.close();
     }
 }

@@ -1,4 +1,4 @@
-package io.kvorum.nemesis;
+package io.kvorum.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Commands of the system that end soon. */
-final class Shell {
+public final class Shell {
     private Shell() {}
 
     /**
@@ -15,7 +15,7 @@ final class Shell {
      * @return what it printed
      * @throws IllegalStateException naming the command, its status and its output when the status is not 0
      */
-    static String run(String... command) {
+    public static String run(String... command) {
         Ended ended = ended(command);
         if (ended.status() != 0) {
             throw new IllegalStateException(
@@ -25,7 +25,7 @@ final class Shell {
     }
 
     /** Runs a command whose failure means that there was nothing to do. */
-    static void attempt(String... command) {
+    public static void attempt(String... command) {
         ended(command);
     }
 

@@ -1,0 +1,154 @@
+package io.kvorum.testing;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+import org.awaitility.Awaitility;
+
+/**
+ * The closed-loop load driver. Each worker is a thread that repeats one operation, with a think time between its turns. Workloads supply
+ * the operations and their checks. An operation that throws ends its worker, and fails every later wait and {@link #close}.
+ */
+public final class Load implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    private record Worker(AtomicInteger turns, CompletableFuture<Void> ended) {}
+
+    private final Duration timeout;
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    /** Operations share it, and {@link #whilePaused} takes it alone. It is fair, so that busy workers cannot starve a pause. */
+    private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+
+    private volatile boolean stopped;
+
+    /** @param timeout for each wait */
+    public Load(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    /** Starts a worker. The operation gets the number of its turn, from 0. */
+    public void repeat(Duration thinkTime, IntConsumer operation) {
+        start(thinkTime::toNanos, turn -> {
+            operation.accept(turn);
+            return true;
+        });
+    }
+
+    /** Starts a worker with random think times. */
+    public void repeat(Duration maxThinkTime, Random random, Runnable operation) {
+        start(() -> random.nextLong(maxThinkTime.toNanos()), turn -> {
+            operation.run();
+            return true;
+        });
+    }
+
+    /** Starts a worker without think time, which ends when the operation returns false. */
+    public void repeatWhile(IntPredicate operation) {
+        start(() -> 0, operation);
+    }
+
+    private void start(LongSupplier thinkNanos, IntPredicate operation) {
+        Worker worker = new Worker(new AtomicInteger(), new CompletableFuture<>());
+        workers.add(worker);
+        Thread thread = new Thread(() -> work(worker, thinkNanos, operation), "load-" + workers.size());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void work(Worker worker, LongSupplier thinkNanos, IntPredicate operation) {
+        try {
+            while (!stopped && takeTurn(operation, worker.turns().get())) {
+                worker.turns().incrementAndGet();
+                LockSupport.parkNanos(thinkNanos.getAsLong());
+            }
+        } finally {
+            worker.ended().complete(null);
+        }
+    }
+
+    private boolean takeTurn(IntPredicate operation, int turn) {
+        gate.readLock().lock();
+        try {
+            return operation.test(turn);
+        } catch (Throwable failure) {
+            fail(failure);
+            return false;
+        } finally {
+            gate.readLock().unlock();
+        }
+    }
+
+    /** Runs an action while no operation is in flight. Later operations see what it has written. */
+    public void whilePaused(Runnable action) {
+        gate.writeLock().lock();
+        try {
+            action.run();
+        } finally {
+            gate.writeLock().unlock();
+        }
+    }
+
+    /** The completed turns of all workers. */
+    public long turns() {
+        return workers.stream().mapToLong(worker -> worker.turns().get()).sum();
+    }
+
+    /** Waits until each worker has completed so many more turns. */
+    public void awaitTurnsOfEach(int more) {
+        workers.stream()
+                .map(worker -> Map.entry(worker.turns(), worker.turns().get() + more))
+                .toList()
+                .forEach(goal -> await("a worker's turns", () -> goal.getKey().get() >= goal.getValue()));
+    }
+
+    /** Waits until a counter has grown by so much. */
+    public void awaitMore(String what, LongSupplier counter, int more) {
+        long goal = counter.getAsLong() + more;
+        await(what, () -> counter.getAsLong() >= goal);
+    }
+
+    /** Waits for a condition that is cheap to check. */
+    public void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what).atMost(timeout).pollInterval(POLL).until(() -> !failures.isEmpty() || condition.call());
+        assertNothingFailed();
+    }
+
+    /** Records a failure, which may also come from outside the workers, such as from a watch. */
+    public void fail(Throwable failure) {
+        failures.add(failure);
+    }
+
+    public void assertNothingFailed() {
+        if (!failures.isEmpty()) {
+            throw new AssertionError("Operations failed: " + failures, failures.get(0));
+        }
+    }
+
+    /** Ends the workers, and waits for the operations in flight. It reports no failed operation, so it suits a teardown. */
+    public void stop() {
+        stopped = true;
+        CompletableFuture.allOf(workers.stream().map(Worker::ended).toArray(CompletableFuture<?>[]::new))
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Stops, and fails if any operation has failed. */
+    @Override
+    public void close() {
+        stop();
+        assertNothingFailed();
+    }
+}

@@ -1,0 +1,42 @@
+package io.kvorum.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+
+/** If the driver lost a failure, every test under load would pass. */
+class LoadTest {
+    private final Load load = new Load(Duration.ofMinutes(1));
+
+    @Test
+    void a_failed_operation_fails_waits_and_the_close() {
+        AssertionError failure = new AssertionError("a stale read");
+        load.repeat(Duration.ZERO, turn -> {
+            throw failure;
+        });
+
+        assertThatThrownBy(() -> load.awaitTurnsOfEach(1)).hasCause(failure);
+        assertThatThrownBy(load::close).hasCause(failure);
+    }
+
+    @Test
+    void no_operation_is_in_flight_during_a_pause_or_after_the_close() {
+        AtomicInteger inFlight = new AtomicInteger();
+        try (load) {
+            load.repeat(Duration.ZERO, turn -> {
+                inFlight.incrementAndGet();
+                LockSupport.parkNanos(1_000_000);
+                inFlight.decrementAndGet();
+            });
+            for (int i = 0; i < 10; i++) {
+                load.awaitTurnsOfEach(1);
+                load.whilePaused(() -> assertThat(inFlight).hasValue(0));
+            }
+        }
+        assertThat(inFlight).hasValue(0);
+    }
+}
