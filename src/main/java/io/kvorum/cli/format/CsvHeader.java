@@ -47,10 +47,8 @@ final class CsvHeader {
                 continue;
             }
             String heading = headings.get(places.get(0));
-            if (column.isMetadata() && !isNamed && !hasOnlyOwnHeadings()) {
-                String meaning =
-                        column == Column.EXPIRES ? "expiry times" : column == Column.TTL ? "TTLs" : "content types";
-                throw new IOException("cannot tell whether the column \"" + heading + "\" contains " + meaning
+            if (column.isMetadata() && !isNamed && !isKeyValueTable()) {
+                throw new IOException("cannot tell whether the column \"" + heading + "\" contains " + meaning(column)
                         + " for the keys. Use \"" + column.flag + " " + heading + "\" if it does, or"
                         + " \"--ignore-column " + heading + "\" to skip it");
             }
@@ -94,10 +92,33 @@ final class CsvHeader {
                 .toList();
     }
 
-    /** Whether all headings are field names of a write, which shows that the file was made for Kvorum. */
-    private boolean hasOnlyOwnHeadings() {
-        return headings.stream()
-                .allMatch(heading -> heading.isEmpty()
-                        || Arrays.stream(Column.values()).anyMatch(column -> column.member.equals(heading)));
+    /** Warns of each column that is read for its heading alone, although other headings suggest another program's table. */
+    List<String> assumptions(Map<Column, Integer> read) {
+        if (headings.stream().allMatch(heading -> heading.isEmpty() || isOwn(heading) || options.ignores(heading))) {
+            return List.of();
+        }
+        return read.keySet().stream()
+                .filter(column -> column.isMetadata() && !options.columns().containsKey(column))
+                .map(column -> assumption(column, headings.get(read.get(column))))
+                .toList();
+    }
+
+    private static String assumption(Column column, String heading) {
+        return "read the column \"" + heading + "\" as " + meaning(column) + " for the keys. If that is wrong, import"
+                + " again with \"--ignore-column " + heading + "\"";
+    }
+
+    private static String meaning(Column column) {
+        return column == Column.EXPIRES ? "expiry times" : column == Column.TTL ? "TTLs" : "content types";
+    }
+
+    /** In a table of hosts and addresses, for example, a TTL does not say when to delete the row. */
+    private boolean isKeyValueTable() {
+        return isOwn(options.heading(Column.KEY)) && isOwn(options.heading(Column.VALUE));
+    }
+
+    /** Whether the heading is the name of a write's field. */
+    private static boolean isOwn(String heading) {
+        return Arrays.stream(Column.values()).anyMatch(column -> column.member.equalsIgnoreCase(heading));
     }
 }

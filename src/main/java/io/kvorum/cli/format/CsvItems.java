@@ -22,11 +22,13 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Reads a CSV file, whether saved by a spreadsheet or typed by hand. The first row that names the columns is the header, and determines the
@@ -39,6 +41,7 @@ final class CsvItems implements Items {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int LONGEST_PREAMBLE = 20;
     private static final int MAX_CHARS = 64 << 20;
+    private static final Pattern TOTAL = Pattern.compile("(?i)((grand |sub)?totals?|sum):?");
 
     private final CsvReader<CsvRecord> reader;
     private final CloseableIterator<CsvRecord> rows;
@@ -50,6 +53,8 @@ final class CsvItems implements Items {
 
     private long line;
     private boolean broken;
+    /** Null before the first row. */
+    private Item last;
 
     /**
      * How to read the rows, according to the header and the flags.
@@ -149,7 +154,8 @@ final class CsvItems implements Items {
                 line = row.getStartingLineNumber();
                 boolean empty = row.getFields().stream().allMatch(String::isBlank);
                 if (line > layout.line && !empty) {
-                    return item(row);
+                    last = item(row);
+                    return last;
                 }
             } catch (CsvParseException e) {
                 broken = true;
@@ -240,12 +246,17 @@ final class CsvItems implements Items {
     @Override
     public List<String> warnings() {
         List<String> unread = layout.header.unread(layout.columns, filled);
-        if (unread.isEmpty()) {
-            return List.of();
-        }
-        return List.of("ignored the " + (unread.size() == 1 ? "column " : "columns ") + ListFormat.format(unread)
+        List<String> warnings = new ArrayList<>(layout.header.assumptions(layout.columns));
+        if (!unread.isEmpty()) {
+            warnings.add("ignored the " + (unread.size() == 1 ? "column " : "columns ") + ListFormat.format(unread)
                 + ". Use --expires-column, --ttl-column or --type-column to import a column, or --ignore-column to"
                 + " silence this warning");
+        }
+        if (last instanceof Item.Entry entry && TOTAL.matcher(entry.key()).matches()) {
+            warnings.add("read the last row (line " + entry.line() + ") as the key \"" + entry.key()
+                    + "\". If it is a spreadsheet's total, delete that key");
+        }
+        return warnings;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.kvorum.cli.entry.RawJson;
 import io.kvorum.cli.entry.RawJson.NotReadable;
 import io.kvorum.version.ExpiryText;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -39,6 +40,7 @@ public final class ExpiryItems implements Items {
     private static final Pattern INTERVAL =
             Pattern.compile("(?:(\\d+) days?,? ?)?(?:(\\d+):([0-5]\\d):([0-5]\\d(?:\\.\\d+)?))?");
     private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
+    private static final Pattern SCIENTIFIC = Pattern.compile("\\d(\\.\\d{1,20})?[eE][+-]?\\d{1,2}");
     private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
 
@@ -163,6 +165,9 @@ public final class ExpiryItems implements Items {
 
     /** Converts a TTL. An unknown notation is passed on for the node to parse or reject. */
     private String duration(String text) {
+        if (SCIENTIFIC.matcher(text).matches()) {
+            return duration(new BigDecimal(text).stripTrailingZeros().toPlainString());
+        }
         if (NUMBER.matcher(text).matches()) {
             sawUnixTimeAsTtl |= unit == null && UNIX_TIME.matcher(text).matches();
             sawThousands |= THOUSANDS.matcher(text).matches();

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tables that can be read in two ways. */
 class CsvItemsTest {
     private static final String PLAIN = "{\"key\":\"a\",\"value\":\"1\"}";
+    private static final String EXPIRING = "{\"key\":\"a\",\"value\":\"1\",\"ttl\":\"5m\"}";
 
     private static ImportOptions spaces(Spaces spaces) {
         return Imports.csv(new CsvOptions(Map.of(), List.of(), spaces));
@@ -36,11 +37,30 @@ class CsvItemsTest {
     }
 
     @Test
-    void only_a_table_with_no_headings_but_ours_needs_no_flag() throws IOException {
-        assertThat(read("key,value,ttl,\na,1,5m,\n", NO_FLAGS))
-                .containsExactly("{\"key\":\"a\",\"value\":\"1\",\"ttl\":\"5m\"}");
-        assertThatThrownBy(() -> read("Key,Value,TTL\n", NO_FLAGS)).hasMessageContaining("--ttl-column");
-        assertThatThrownBy(() -> read("key,value,ttl,zone\n", NO_FLAGS)).hasMessageContaining("--ttl-column");
+    void a_table_with_our_headings_in_any_case_needs_no_flag() throws IOException {
+        assertThat(read("key,value,ttl,\na,1,5m,\n", NO_FLAGS)).containsExactly(EXPIRING);
+        assertThat(read("Key,Value,TTL\na,1,5m\n", NO_FLAGS)).containsExactly(EXPIRING);
+    }
+
+    @Test
+    void beside_an_unknown_column_a_ttl_is_read_with_a_warning() throws IOException {
+        String table = "key,value,ttl,Remarks\na,1,5m,checked\n";
+        assertThat(read(table, NO_FLAGS))
+                .hasSize(3)
+                .startsWith(EXPIRING)
+                .anyMatch(line -> line.contains("as TTLs") && line.contains("--ignore-column ttl"));
+        assertThat(read(table, columns(Map.of(), "Remarks"))).containsExactly(EXPIRING);
+        assertThat(read(table, columns(Map.of(), "Remarks", "ttl"))).containsExactly(PLAIN);
+    }
+
+    @Test
+    void a_total_gets_a_warning_only_in_the_last_row() throws IOException {
+        assertThat(read("key,value\na,1\nTotal,1\n,\n", NO_FLAGS))
+                .hasSize(3)
+                .last()
+                .asString()
+                .startsWith("read the last row (line 3) as the key \"Total\"");
+        assertThat(read("key,value\nTotal,1\ntotal/a,1\n", NO_FLAGS)).hasSize(2);
     }
 
     @Test
