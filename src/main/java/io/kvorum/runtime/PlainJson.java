@@ -1,5 +1,6 @@
 package io.kvorum.runtime;
 
+import io.kvorum.text.LineEnds;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -19,7 +20,7 @@ public final class PlainJson {
     }
 
     public static String encodePrettily(JsonObject object) {
-        return CODEC.toString(object, true);
+        return LineEnds.normalize(CODEC.toString(object, true));
     }
 
     /**

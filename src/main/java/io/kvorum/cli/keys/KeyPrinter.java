@@ -44,7 +44,7 @@ public interface KeyPrinter {
                 .toList();
     }
 
-    /** Formats an entry's values on one line. Newlines and tabs are escaped as in JSON, and binary values show only their size. */
+    /** Formats an entry's values on one line. Line ends and tabs are escaped as in JSON, and binary values show only their size. */
     static String shown(KeyEntry entry) {
         return entry.siblings().stream()
                 .filter(sibling -> !sibling.tombstone())
@@ -55,7 +55,7 @@ public interface KeyPrinter {
 
     private static String shown(Value value) {
         return Utf8.isValid(value.bytes())
-                ? value.asText().replace("\n", "\\n").replace("\t", "\\t")
+                ? value.asText().replace("\n", "\\n").replace("\r", "\\u000d").replace("\t", "\\t")
                 : "(" + value.bytes().length + " bytes)";
     }
 

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
+import io.kvorum.text.LineEnds;
 
 /**
  * Formats log lines as text. A busy node logs dozens of lines per millisecond that differ only in their message, so they share one
@@ -38,6 +39,6 @@ final class TextLines extends LayoutBase<ILoggingEvent> {
             head = times.format(event.getTimeStamp()) + " " + level + " ".repeat(LEVEL_WIDTH - level.length()) + " "
                     + loggers.abbreviate(event.getLoggerName()) + " - ";
         }
-        return head + event.getFormattedMessage() + System.lineSeparator() + failures.convert(event);
+        return head + event.getFormattedMessage() + "\n" + LineEnds.normalize(failures.convert(event));
     }
 }

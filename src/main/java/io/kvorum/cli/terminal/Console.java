@@ -1,5 +1,6 @@
 package io.kvorum.cli.terminal;
 
+import io.kvorum.text.LineEnds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A command's standard streams and environment. Text is always UTF-8, whatever the locale.
+ * A command's standard streams and environment. Text is always UTF-8 and lines end with LF, whatever the locale and system.
  *
  * @param out a byte stream, because values may be binary
  * @param err escapes control characters
@@ -46,7 +47,18 @@ public record Console(
     }
 
     private static PrintWriter writer(OutputStream stream) {
-        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
+        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true) {
+            @Override
+            public void write(String text) {
+                super.write(LineEnds.normalize(text));
+            }
+
+            @Override
+            public void println() {
+                write('\n');
+                flush();
+            }
+        };
     }
 
     /** A writer to {@link #out()} for help texts. */
@@ -56,7 +68,7 @@ public record Console(
 
     /** Prints a line. Control characters are escaped, because a terminal would interpret any that came from a node. */
     public void println(String text) {
-        print((TerminalOutput.visible(text) + "\n").getBytes(StandardCharsets.UTF_8));
+        print((TerminalOutput.visible(LineEnds.normalize(text)) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**
