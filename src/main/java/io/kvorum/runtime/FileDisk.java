@@ -37,6 +37,12 @@ import java.util.stream.Stream;
 public final class FileDisk implements Disk, AutoCloseable {
     static final String LOCK = "LOCK";
 
+    /**
+     * The lock leaves out the start of the file, which holds the pid, because on Windows a lock also blocks readers. It still overlaps the
+     * lock of releases up to 0.7.0, which covers the whole file.
+     */
+    private static final int PID_BYTES = 32;
+
     /** After a failed write, a disk with less free space than this counts as full, whatever the error message says. */
     private static final long NEARLY_FULL_BYTES = 1 << 20;
 
@@ -134,15 +140,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         FileChannel channel =
                 OwnerOnly.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            FileLock lock = channel.tryLock();
+            FileLock lock = channel.tryLock(PID_BYTES, Long.MAX_VALUE - PID_BYTES, false);
             if (lock == null) {
-                throw locked(directory, channel);
+                throw locked(directory, holder(channel));
             }
             sign(channel);
             return channel;
         } catch (OverlappingFileLockException e) {
             channel.close();
-            throw locked(directory, null);
+            throw locked(directory, "");
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -161,13 +167,18 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    private static StorageException locked(Path directory, FileChannel channel) throws IOException {
-        String pid = "";
-        if (channel != null) {
-            ByteBuffer bytes = ByteBuffer.allocate(32);
+    /** The pid in the lock file. Empty if it cannot be read, as on Windows while the whole file is locked. */
+    private static String holder(FileChannel channel) {
+        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES);
+        try {
             channel.read(bytes, 0);
-            pid = StandardCharsets.UTF_8.decode(bytes.flip()).toString().trim();
+        } catch (IOException unreadable) {
+            return "";
         }
+        return StandardCharsets.UTF_8.decode(bytes.flip()).toString().trim();
+    }
+
+    private static StorageException locked(Path directory, String pid) {
         return new StorageException(
                 Kind.LOCKED,
                 "The data directory " + directory + " is in use by another process"
