@@ -66,7 +66,7 @@ final class Directories {
      * @throws StorageException IO if the sync fails or the file system does not support it
      */
     static FileChannel open(Path directory) throws IOException {
-        if (System.getProperty("os.name").startsWith("Windows")) {
+        if (OperatingSystem.isWindows()) {
             return null;
         }
         FileChannel opened = FileChannel.open(directory, StandardOpenOption.READ);

@@ -1,6 +1,6 @@
 package io.kvorum.cli.process;
 
-import java.io.File;
+import io.kvorum.runtime.OperatingSystem;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class Signals {
     /** Runs the handler on a JVM thread when the terminal closes. A process started with {@code nohup} keeps ignoring SIGHUP. */
     public static void onHangUp(Runnable handler) {
         // Windows has no SIGHUP.
-        if (File.separatorChar == '/') {
+        if (!OperatingSystem.isWindows()) {
             handle("HUP", handler);
         }
     }

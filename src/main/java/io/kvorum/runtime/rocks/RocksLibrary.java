@@ -1,10 +1,18 @@
 package io.kvorum.runtime.rocks;
 
+import io.kvorum.runtime.OperatingSystem;
 import io.kvorum.storage.StorageException;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.function.LongPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -14,6 +22,11 @@ final class RocksLibrary {
     static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
 
     private static final long UNPACKED_BYTES = 32L << 20;
+
+    private static final String COPY_PREFIX = "kvorum-rocksdb";
+
+    /** The name of a directory with an unpacked library. It has its process's pid, except in releases up to 0.7.0. */
+    private static final Pattern COPY = Pattern.compile(COPY_PREFIX + "(?:-(\\d{1,18})-)?\\d+");
 
     private static boolean loaded;
 
@@ -80,15 +93,43 @@ final class RocksLibrary {
 
     /** RocksDB would delete its copy only at a normal exit, and leave 17 MB behind at each crash. */
     private static void unpackAndLoad() throws IOException {
-        Path directory = Files.createTempDirectory(placeWithRoom(), "kvorum-rocksdb");
+        Path place = placeWithRoom();
+        Path directory = Files.createTempDirectory(place, COPY_PREFIX + "-" + ProcessHandle.current().pid() + "-");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
-            try {
-                RocksTables.deleteDirectory(directory);
-            } catch (IOException inUse) {
-                // Windows cannot delete a library that is loaded.
+            deleteCopy(directory);
+        }
+        if (OperatingSystem.isWindows()) {
+            deleteAbandonedCopies(place, pid -> ProcessHandle.of(pid).isPresent());
+        }
+    }
+
+    /** Spares the copy of a running process, which may not have loaded it yet. */
+    static void deleteAbandonedCopies(Path place, LongPredicate isRunning) {
+        try (DirectoryStream<Path> copies = Files.newDirectoryStream(place, COPY_PREFIX + "*")) {
+            for (Path copy : copies) {
+                Matcher name = COPY.matcher(copy.getFileName().toString());
+                boolean isAbandoned =
+                        name.matches() && (name.group(1) == null || !isRunning.test(Long.parseLong(name.group(1))));
+                if (isAbandoned) {
+                    deleteCopy(copy);
+                }
             }
+        } catch (IOException | DirectoryIteratorException unreadable) {
+            // The copies only take space, and the next start tries again.
+        }
+    }
+
+    private static void deleteCopy(Path directory) {
+        try {
+            BasicFileAttributes kind = Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            // A junction, which counts as both, could lead to anybody's files.
+            if (kind.isDirectory() && !kind.isOther()) {
+                RocksTables.deleteDirectory(directory);
+            }
+        } catch (IOException inUse) {
+            // Windows cannot delete a library that is loaded, so a later start does.
         }
     }
 }

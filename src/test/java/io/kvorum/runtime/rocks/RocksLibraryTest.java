@@ -3,12 +3,16 @@ package io.kvorum.runtime.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 
 class RocksLibraryTest {
@@ -30,6 +34,17 @@ class RocksLibraryTest {
 
         assertThat(Path.of("pom.xml")).content().contains("<rocksdb.version>" + version + "<");
         assertThat(Path.of("src/docs/develop/embedding.md")).content().contains("<version>" + version + "<");
+    }
+
+    @Test
+    void only_the_copies_of_ended_processes_are_deleted(@TempDir Path place) throws IOException {
+        for (String suffix : List.of("-7-123", "-8-123", "123", "-data")) {
+            Files.createFile(Files.createDirectory(place.resolve("kvorum-rocksdb" + suffix)).resolve("library.dll"));
+        }
+
+        RocksLibrary.deleteAbandonedCopies(place, pid -> pid == 7);
+
+        assertThat(place.toFile().list()).containsExactlyInAnyOrder("kvorum-rocksdb-7-123", "kvorum-rocksdb-data");
     }
 
     /** Loads RocksDB with only the jars of these classes, and without their native code. */
