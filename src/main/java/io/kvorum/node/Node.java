@@ -8,6 +8,7 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.node.settings.ConfigFile;
 import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.runtime.JdkModules;
 import io.kvorum.runtime.VertxContexts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Closeable;
@@ -18,6 +19,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +106,10 @@ public final class Node {
     }
 
     private static Future<Node> start(Vertx vertx, KvorumConfig config, Supplier<Node> create) {
+        Optional<String> problem = JdkModules.problem();
+        if (problem.isPresent()) {
+            return Future.failedFuture(new IllegalStateException(problem.orElseThrow()));
+        }
         Future<Node> added = VertxNodes.of(vertx).add(config.node().id(), create);
         return added.succeeded() ? added.result().start() : added;
     }
