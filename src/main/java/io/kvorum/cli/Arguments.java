@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.command.CliException;
+import io.kvorum.cli.windows.WindowsArguments;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
@@ -9,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Recovers the command-line arguments as they were typed. Java decodes them with the locale's charset. Under the C locale, which is usual
  * in containers, {@code put hello wörld} would store replacement characters, and under Latin-1 {@code wÃ¶rld}. On Linux, the kernel still
- * has the original bytes.
+ * has the original bytes, and on Windows the original text.
  */
 final class Arguments {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -33,6 +36,34 @@ final class Arguments {
         } catch (IOException e) {
             return args;
         }
+    }
+
+    /**
+     * Takes the arguments of {@code main} from the Windows command line, or warns that this is impossible.
+     *
+     * @param commandLine empty if it cannot be read
+     * @throws CliException if they cannot be recovered, and seem to differ from what was typed
+     */
+    static String[] asTypedOnWindows(String[] args, String commandLine, String javaCommand, Consumer<String> tell) {
+        if (args.length == 0) {
+            return args;
+        }
+        Optional<List<String>> typed = WindowsArguments.recover(List.of(args), commandLine, javaCommand);
+        if (typed.isPresent()) {
+            return typed.orElseThrow().toArray(String[]::new);
+        }
+        String cause = commandLine.isEmpty()
+                ? "JNA cannot be loaded to read the original. Set -Djna.tmpdir to a writable directory that allows DLLs"
+                : "the original is not on the command line. Put all arguments there, after the jar";
+        if (WindowsArguments.lookAltered(List.of(args), javaCommand)) {
+            throw new CliException(
+                    Exit.USAGE,
+                    "usage",
+                    "Java may have replaced part of an argument with \"?\" or a file name, and " + cause
+                            + ". Alternatively, percent-encode keys as in --key=why%3F, and pass values as \"@FILE\"");
+        }
+        tell.accept("warning: Java alters any argument with characters outside the system's code page, and " + cause);
+        return args;
     }
 
     /** Rejects undecodable arguments, because replacement characters would turn different keys into the same key. */

@@ -34,7 +34,12 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.StandardOutput;
 import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.cli.watch.WatchCommand;
+import io.kvorum.cli.windows.ConsoleOutput;
+import io.kvorum.cli.windows.Kernel32;
+import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.CompilerDirectives;
+import io.kvorum.runtime.JdkModules;
+import io.kvorum.runtime.OperatingSystem;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.security.Security;
@@ -70,6 +75,10 @@ public final class Main {
         TypedPath.tolerateWorkingDirectory();
         if (isServer(args)) {
             ServerLogConfigurator.expectServer();
+            JdkModules.problem().ifPresent(problem -> {
+                console().error(problem, "error");
+                System.exit(Exit.ERROR);
+            });
             CompilerDirectives.addIfUseful();
             // A node asks the system for names. The resolver of Vert.x would only log a warning on macOS.
             System.setProperty("vertx.disableDnsResolver", "true");
@@ -79,15 +88,23 @@ public final class Main {
             System.setProperty("io.netty.transport.noNative", "true");
         }
         Console console = console();
-        // A server's only non-ASCII arguments are file names, which Java encodes with the charset that decoded them.
         try {
-            String[] typed = isServer(args) ? args : Arguments.asTyped(args);
+            String[] typed = asTyped(args, console);
             System.exit(
                     create(new NodeLauncher(console.outWriter(), console.err())).run(console, typed));
         } catch (CliException unreadable) {
             console.error(unreadable.getMessage(), unreadable.code());
             System.exit(unreadable.exitStatus());
         }
+    }
+
+    private static String[] asTyped(String[] args, Console console) {
+        if (OperatingSystem.isWindows()) {
+            String commandLine = Kernel32.get().map(Kernel32::commandLine).orElse("");
+            return Arguments.asTypedOnWindows(args, commandLine, System.getProperty("sun.java.command", ""), console::tell);
+        }
+        // A server's only non-ASCII arguments are file names, which Java encodes with the charset that decoded them.
+        return isServer(args) ? args : Arguments.asTyped(args);
     }
 
     private static Console console() {
@@ -97,7 +114,7 @@ public final class Main {
         Console console = Console.of(
                 System.in,
                 Terminal.guarded(new StandardOutput()),
-                new FileOutputStream(FileDescriptor.err),
+                ConsoleOutput.of(Terminal.ERR, new FileOutputStream(FileDescriptor.err)),
                 System.getenv());
         return Terminal.isBehind(Terminal.ERR) ? console.watching(Terminal.isBehind(Terminal.IN)) : console;
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.kvorum.cli.command.CliException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ArgumentsTest {
@@ -51,6 +53,23 @@ class ArgumentsTest {
     void arguments_that_are_whole_are_left_alone() {
         String[] args = {"put", "wörld"};
         assertThat(Arguments.asTyped(args)).isSameAs(args);
+    }
+
+    @Test
+    void on_windows_arguments_that_cannot_be_recovered_get_a_refusal_or_a_warning() {
+        List<String> told = new ArrayList<>();
+        String[] lost = {"get", "??"};
+        assertThat(Arguments.asTypedOnWindows(lost, "java -jar k.jar get 東?", "k.jar get ??", told::add))
+                .containsExactly("get", "東?");
+        assertThatExceptionOfType(CliException.class)
+                .isThrownBy(() -> Arguments.asTypedOnWindows(lost, "", "k.jar get ??", told::add))
+                .withMessageContainingAll("-Djna.tmpdir", "--key=", "@FILE")
+                .satisfies(failure -> assertThat(failure.exitStatus()).isEqualTo(2));
+        assertThat(told).isEmpty();
+
+        String[] ordinary = {"get", "hello"};
+        assertThat(Arguments.asTypedOnWindows(ordinary, "", "k.jar get hello", told::add)).isSameAs(ordinary);
+        assertThat(told).singleElement().asString().startsWith("warning: ");
     }
 
     private static byte[] utf8(String text) {

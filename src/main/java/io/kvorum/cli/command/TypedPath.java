@@ -1,6 +1,7 @@
 package io.kvorum.cli.command;
 
 import io.kvorum.failure.FailureCode.Exit;
+import io.kvorum.runtime.OperatingSystem;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.HexFormat;
  * built from a URI still has the right bytes, unless it passes through a string or a {@code java.io.File}.
  */
 public final class TypedPath {
-    /** The charset in which Java encodes file names. */
+    /** The charset in which Java encodes file names, except on Windows, whose names are Unicode. */
     private static final Charset LOCALE = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
     /** Linux's alias for the working directory, which every locale can encode. */
@@ -23,7 +24,7 @@ public final class TypedPath {
 
     /** The path with the bytes that were typed, even if the locale decodes them differently from UTF-8. */
     public static Path of(String typed) {
-        if (!Files.isDirectory(WORKING_DIRECTORY)) {
+        if (OperatingSystem.isWindows() || !Files.isDirectory(WORKING_DIRECTORY)) {
             return Path.of(typed);
         }
         if (!LOCALE.newEncoder().canEncode(typed)) {
@@ -45,7 +46,7 @@ public final class TypedPath {
      */
     public static String asText(String typed) {
         String text = of(typed).toString();
-        if (!LOCALE.newEncoder().canEncode(text)) {
+        if (!OperatingSystem.isWindows() && !LOCALE.newEncoder().canEncode(text)) {
             throw new CliException(
                     Exit.USAGE,
                     "usage",

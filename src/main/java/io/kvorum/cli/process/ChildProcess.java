@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kvorum.cli.command.CliException;
 import io.kvorum.cli.command.CredentialOptions;
 import io.kvorum.cli.process.CaughtSignals.Signal;
+import io.kvorum.cli.windows.WindowsProcesses;
+import io.kvorum.runtime.OperatingSystem;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -36,14 +39,18 @@ public final class ChildProcess {
      * @param variables added to the environment that the command inherits
      */
     public static Process start(List<String> words, Map<String, String> variables) {
-        ProcessBuilder builder = new ProcessBuilder(withQuitUnblocked(inAnyLocale(words))).inheritIO();
-        // The token is meant only for the lock. Builds and scripts often print their environment or pass it on.
-        builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
-        builder.environment().putAll(variables);
+        boolean isWindows = OperatingSystem.isWindows();
         try {
-            return builder.start();
+            ProcessBuilder builder = isWindows
+                    ? WindowsProcesses.program(words, Objects.requireNonNullElse(System.getenv("PATH"), ""))
+                    : new ProcessBuilder(withQuitUnblocked(inAnyLocale(words)));
+            // The token is meant only for the lock. Builds and scripts often print their environment or pass it on.
+            builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
+            builder.environment().putAll(variables);
+            return builder.inheritIO().start();
         } catch (IOException e) {
-            String hint = words.get(0).contains(" ") ? ". To run a shell command, use \"-- sh -c '...'\"" : "";
+            String shell = isWindows ? "cmd /c ..." : "sh -c '...'";
+            String hint = words.get(0).contains(" ") ? ". To run a shell command, use \"-- " + shell + "\"" : "";
             throw new CliException(CANNOT_RUN, "cannot_run", e.getMessage() + hint);
         }
     }
@@ -51,24 +58,29 @@ public final class ChildProcess {
     /**
      * Starts a shell command whose standard input is a pipe from this process.
      *
-     * @param variables any text without NUL. Java would encode the values with the locale's charset, so they are passed as octal escapes,
-     *     which an outer shell decodes
+     * @param variables any text without NUL
      */
     public static Process startLine(String line, Map<String, String> variables) {
+        ProcessBuilder builder =
+                OperatingSystem.isWindows() ? WindowsProcesses.shell(line, variables) : unixShell(line, variables);
+        builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
+        try {
+            return builder.inheritIO().redirectInput(Redirect.PIPE).start();
+        } catch (IOException e) {
+            throw new CliException(CANNOT_RUN, "cannot_run", e.getMessage());
+        }
+    }
+
+    /** Java would encode the variables with the locale's charset, so they are passed as octal escapes, which an outer shell decodes. */
+    private static ProcessBuilder unixShell(String line, Map<String, String> variables) {
         StringBuilder unescape = new StringBuilder();
         for (String name : variables.keySet()) {
             unescape.append("NAME=$(printf '%b.' \"$NAME\"); NAME=${NAME%.}; ".replace("NAME", name));
         }
         List<String> words = List.of(SHELL, "-c", unescape + "exec \"$0\" -c \"$1\"", SHELL, line);
-        ProcessBuilder builder =
-                new ProcessBuilder(inAnyLocale(words)).inheritIO().redirectInput(Redirect.PIPE);
-        builder.environment().remove(CredentialOptions.TOKEN_VARIABLE);
+        ProcessBuilder builder = new ProcessBuilder(inAnyLocale(words));
         variables.forEach((name, text) -> builder.environment().put(name, escaped(text)));
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            throw new CliException(CANNOT_RUN, "cannot_run", e.getMessage());
-        }
+        return builder;
     }
 
     /**

@@ -14,9 +14,11 @@ import io.kvorum.access.Audit;
 import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.config.LogConfig;
 import io.kvorum.config.LogFormat;
+import io.kvorum.runtime.OperatingSystem;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.io.BufferedOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -100,6 +102,10 @@ public final class Logging {
         LayoutWrappingEncoder<ILoggingEvent> text = new LayoutWrappingEncoder<>();
         text.setContext(context);
         text.setLayout(new TextLines(context));
+        if (OperatingSystem.isWindows()) {
+            // Java 17 would use the system's code page, which is not even that of the console.
+            text.setCharset(StandardCharsets.UTF_8);
+        }
         text.start();
         return text;
     }

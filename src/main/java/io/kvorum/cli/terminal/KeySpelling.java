@@ -4,6 +4,7 @@ import io.kvorum.json.fast.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * How a listing prints a key. A shell, {@code xargs} and {@code read} pass the result on unchanged as one word, and a terminal interprets
@@ -20,14 +21,22 @@ public final class KeySpelling {
     /** These characters have a special meaning at the start of a word, to commands or to some shells. */
     private static final String NEVER_FIRST = "-=~";
 
+    private static final Pattern CMD_SYNTAX = Pattern.compile("[\"%!^&|<>()\\p{Cntrl}]");
+
     private KeySpelling() {}
 
     /** The key as a listing prints it. */
     public static String of(String key) {
         boolean plain = key.codePoints().allMatch(c -> isPlain(c)) && NEVER_FIRST.indexOf(key.charAt(0)) < 0;
-        if (plain) {
-            return key;
-        }
+        return plain ? key : encoded(key);
+    }
+
+    /** The key for a variable of cmd, which runs whatever a variable expands to. It is encoded only if it could become code there. */
+    public static String forCmd(String key) {
+        return CMD_SYNTAX.matcher(key).find() || key.startsWith(ENCODED) ? encoded(key).replace("^", "%5E") : key;
+    }
+
+    private static String encoded(String key) {
         StringBuilder word = new StringBuilder(ENCODED);
         key.codePoints().forEach(c -> {
             boolean isFirst = word.length() == ENCODED.length();

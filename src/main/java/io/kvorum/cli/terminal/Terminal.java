@@ -1,5 +1,8 @@
 package io.kvorum.cli.terminal;
 
+import io.kvorum.cli.windows.ConsoleOutput;
+import io.kvorum.cli.windows.Kernel32;
+import io.kvorum.runtime.OperatingSystem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -21,6 +24,9 @@ public final class Terminal {
      * @param descriptor {@link #IN}, {@link #OUT} or {@link #ERR}
      */
     public static boolean isBehind(int descriptor) {
+        if (OperatingSystem.isWindows()) {
+            return Kernel32.get().map(windows -> windows.isConsole(descriptor)).orElseGet(Terminal::hasConsole);
+        }
         try {
             return isTerminal(Files.readSymbolicLink(DESCRIPTORS.resolve(Integer.toString(descriptor))));
         } catch (IOException | UnsupportedOperationException e) {
@@ -30,7 +36,7 @@ public final class Terminal {
 
     /** Wraps standard output to escape control characters if it is a terminal. Files and pipes get the exact bytes. */
     public static OutputStream guarded(OutputStream standardOutput) {
-        return isBehind(OUT) ? new TerminalOutput(standardOutput) : standardOutput;
+        return isBehind(OUT) ? new TerminalOutput(ConsoleOutput.of(OUT, standardOutput)) : standardOutput;
     }
 
     /** Escapes control characters if the named file is a terminal, as {@code /dev/tty} or {@code /dev/stdout} may be. */

@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
             "  " + WatchExec.ETAG + "   the new ETag (put events only)",
             "Commands run one at a time. A slow command may miss intermediate states of a key, but always sees the"
                     + " final state. Failed commands are reported but not retried.",
+            "On Windows the command runs in cmd, and a key that cmd could interpret arrives as --key=ENCODED.",
             "%nExamples:",
             "  kvorum watch app/ --values",
             "  kvorum watch app/ --state -o json | jq -c .",

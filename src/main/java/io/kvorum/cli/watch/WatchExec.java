@@ -6,6 +6,7 @@ import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.terminal.KeySpelling;
 import io.kvorum.client.KeyEntry;
 import io.kvorum.client.WatchEvent;
+import io.kvorum.runtime.OperatingSystem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -22,6 +23,9 @@ final class WatchExec implements AutoCloseable {
 
     /** The shell's exit status for a program that is not executable. */
     private static final int NOT_EXECUTABLE = 126;
+
+    /** The error level of cmd for a program that it cannot find. */
+    private static final int UNKNOWN_TO_CMD = 9009;
 
     private static final long GRACE_SECONDS = 10;
 
@@ -42,7 +46,8 @@ final class WatchExec implements AutoCloseable {
     /** Returns when the command has ended. A failure for one key must not keep the others from being applied. */
     void run(WatchEvent change) {
         String word = KeySpelling.of(change.key());
-        if (change.key().indexOf('\0') >= 0) {
+        String key = OperatingSystem.isWindows() ? KeySpelling.forCmd(change.key()) : change.key();
+        if (key.indexOf('\0') >= 0) {
             String encoded = word.substring(word.indexOf('=') + 1);
             console.tell("Skipped the --exec command for key \"" + encoded + "\" because the key contains a NUL"
                     + " character, which cannot be passed in an environment variable");
@@ -53,13 +58,13 @@ final class WatchExec implements AutoCloseable {
                 && entry.siblings().stream().filter(one -> !one.tombstone()).count() > 1;
         String event = conflict ? "conflict" : WatchLines.name(change);
         String etag = entry == null || entry.etag() == null ? "" : entry.etag();
-        Process command = start(Map.of(EVENT, event, KEY, change.key(), ETAG, etag));
+        Process command = start(Map.of(EVENT, event, KEY, key, ETAG, etag));
         if (command == null) {
             return;
         }
         feed(command, entry == null || conflict ? new byte[0] : entry.value().bytes());
         int status = command.onExit().join().exitValue();
-        if (status == NOT_EXECUTABLE || status == ChildProcess.CANNOT_RUN) {
+        if (status == NOT_EXECUTABLE || status == ChildProcess.CANNOT_RUN || status == UNKNOWN_TO_CMD) {
             throw new CliException(
                     ChildProcess.CANNOT_RUN,
                     "cannot_run",

@@ -67,4 +67,15 @@ class KeySpellingTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(encoded);
     }
+
+    @Test
+    void a_key_is_encoded_for_cmd_only_if_cmd_could_interpret_it() {
+        assertThat(KeySpelling.forCmd("my app/東京?")).isEqualTo("my app/東京?");
+        for (char c : "\"%!^&|<>()\r\n\0".toCharArray()) {
+            String word = KeySpelling.forCmd("a" + c);
+            assertThat(word).matches("--key=a%\\p{XDigit}{2}");
+            assertThat(KeySpelling.read(word)).isEqualTo("a" + c);
+        }
+        assertThat(KeySpelling.read(KeySpelling.forCmd("--key=a"))).isEqualTo("--key=a");
+    }
 }
