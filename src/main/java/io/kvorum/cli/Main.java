@@ -101,7 +101,8 @@ public final class Main {
     private static String[] asTyped(String[] args, Console console) {
         if (OperatingSystem.isWindows()) {
             String commandLine = Kernel32.get().map(Kernel32::commandLine).orElse("");
-            return Arguments.asTypedOnWindows(args, commandLine, System.getProperty("sun.java.command", ""), console::tell);
+            return Arguments.asTypedOnWindows(
+                    args, commandLine, System.getProperty("sun.java.command", ""), console::tell);
         }
         // A server's only non-ASCII arguments are file names, which Java encodes with the charset that decoded them.
         return isServer(args) ? args : Arguments.asTyped(args);

@@ -68,7 +68,8 @@ class ArgumentsTest {
         assertThat(told).isEmpty();
 
         String[] ordinary = {"get", "hello"};
-        assertThat(Arguments.asTypedOnWindows(ordinary, "", "k.jar get hello", told::add)).isSameAs(ordinary);
+        assertThat(Arguments.asTypedOnWindows(ordinary, "", "k.jar get hello", told::add))
+                .isSameAs(ordinary);
         assertThat(told).singleElement().asString().startsWith("warning: ");
     }
 

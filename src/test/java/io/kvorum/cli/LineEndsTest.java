@@ -32,7 +32,7 @@ class LineEndsTest extends CliTest {
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
 
         assertThat(process.waitFor()).as(printed).isZero();
-        String values = "one\r\ntwo\r\n" + "a\tone\\u000d\\ntwo\\u000d\nb\tthree\n";
+        String values = "one\r\ntwo\r\na\tone\\u000d\\ntwo\\u000d\nb\tthree\n";
         assertThat(printed).contains(values, "{\n  \"count\" : 2\n}\n", "\nOptions:\n", "broken\n");
         assertThat(printed.replace(values, "")).doesNotContain("\r", "\\u000d");
     }

@@ -249,8 +249,8 @@ final class CsvItems implements Items {
         List<String> warnings = new ArrayList<>(layout.header.assumptions(layout.columns));
         if (!unread.isEmpty()) {
             warnings.add("ignored the " + (unread.size() == 1 ? "column " : "columns ") + ListFormat.format(unread)
-                + ". Use --expires-column, --ttl-column or --type-column to import a column, or --ignore-column to"
-                + " silence this warning");
+                    + ". Use --expires-column, --ttl-column or --type-column to import a column, or --ignore-column to"
+                    + " silence this warning");
         }
         if (last instanceof Item.Entry entry && TOTAL.matcher(entry.key()).matches()) {
             warnings.add("read the last row (line " + entry.line() + ") as the key \"" + entry.key()

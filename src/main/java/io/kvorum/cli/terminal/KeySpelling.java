@@ -33,7 +33,9 @@ public final class KeySpelling {
 
     /** The key for a variable of cmd, which runs whatever a variable expands to. It is encoded only if it could become code there. */
     public static String forCmd(String key) {
-        return CMD_SYNTAX.matcher(key).find() || key.startsWith(ENCODED) ? encoded(key).replace("^", "%5E") : key;
+        return CMD_SYNTAX.matcher(key).find() || key.startsWith(ENCODED)
+                ? encoded(key).replace("^", "%5E")
+                : key;
     }
 
     private static String encoded(String key) {

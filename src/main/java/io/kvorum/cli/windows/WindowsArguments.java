@@ -73,7 +73,8 @@ public final class WindowsArguments {
             if (c != '"') {
                 word.append(c);
             } else {
-                // Only before a quote do backslashes escape: each pair stands for one, and an odd one makes the quote text.
+                // Only before a quote do backslashes escape: each pair stands for one, and an odd one makes the quote
+                // text.
                 word.setLength(word.length() - (backslashes + 1) / 2);
                 if (backslashes % 2 == 1) {
                     word.append(c);

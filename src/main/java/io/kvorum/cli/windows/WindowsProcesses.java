@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 
 /** Prepares child processes on Windows, where a program gets one line to split, and where only cmd can run a batch file. */
 public final class WindowsProcesses {
-    /** Holds the call of a batch file. It must not begin with KVORUM_, because a node rejects unknown variables that do. */
-    static final String BATCH_CALL = "_KVORUM_BATCH_CALL";
-
     private static final List<String> EXTENSIONS = List.of(".com", ".exe", ".bat", ".cmd");
     private static final Pattern BATCH_FILE = Pattern.compile("(?i).*\\.(bat|cmd)[. ]*");
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w.:/\\\\@+*?-]+");
+
+    /** What cmd interprets even between quotes. */
+    private static final Pattern UNQUOTABLE = Pattern.compile("[%\r\n]");
 
     private WindowsProcesses() {}
 
@@ -49,19 +49,19 @@ public final class WindowsProcesses {
         if (!new File(program).isFile()) {
             throw new IOException("Cannot find " + program + " in the working directory or on the PATH");
         }
-        if (call.stream().anyMatch(word -> word.contains("\n") || word.contains("\r"))) {
-            throw new IOException("Cannot pass a line break to the batch file " + program
-                    + ". Put the text in a file or an environment variable");
-        }
         String line = call.stream().map(WindowsProcesses::forBatchFile).collect(Collectors.joining(" "));
-        // Quotes do not protect a percent sign, but cmd does not expand the result of an expansion.
-        return shell("%" + BATCH_CALL + "%", Map.of(BATCH_CALL, line));
+        if (UNQUOTABLE.matcher(line).find()) {
+            throw new IOException("Cannot call the batch file " + program + " with a percent sign or a line break,"
+                    + " which cmd would interpret. Put the text in a file or an environment variable");
+        }
+        return shell(line, Map.of());
     }
 
     /** Searches as cmd does. Java would try no extension other than {@code .exe}. */
     private static Optional<String> find(String program, String path) {
-        Stream<String> directories =
-                new File(program).getParent() == null ? Stream.of(path.replace("\"", "").split(";", -1)) : Stream.empty();
+        Stream<String> directories = new File(program).getParent() == null
+                ? Stream.of(path.replace("\"", "").split(";", -1))
+                : Stream.empty();
         boolean hasExtension = EXTENSIONS.stream().anyMatch(program.toLowerCase(Locale.ROOT)::endsWith);
         List<String> endings = hasExtension ? List.of("") : EXTENSIONS;
         return Stream.concat(Stream.of(""), directories)

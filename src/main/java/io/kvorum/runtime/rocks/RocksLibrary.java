@@ -94,7 +94,8 @@ final class RocksLibrary {
     /** RocksDB would delete its copy only at a normal exit, and leave 17 MB behind at each crash. */
     private static void unpackAndLoad() throws IOException {
         Path place = placeWithRoom();
-        Path directory = Files.createTempDirectory(place, COPY_PREFIX + "-" + ProcessHandle.current().pid() + "-");
+        Path directory = Files.createTempDirectory(
+                place, COPY_PREFIX + "-" + ProcessHandle.current().pid() + "-");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
@@ -123,7 +124,8 @@ final class RocksLibrary {
 
     private static void deleteCopy(Path directory) {
         try {
-            BasicFileAttributes kind = Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            BasicFileAttributes kind =
+                    Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             // A junction, which counts as both, could lead to anybody's files.
             if (kind.isDirectory() && !kind.isOther()) {
                 RocksTables.deleteDirectory(directory);

@@ -40,14 +40,18 @@ class WindowsArgumentsTest {
 
     @Test
     void arguments_that_begin_elsewhere_are_not_guessed() {
-        assertThat(WindowsArguments.recover(words("get L"), "java @file Ł", "k.jar get L")).isEmpty();
-        assertThat(WindowsArguments.recover(words("get k"), "java -jar tool.jar run", "tool.jar run")).isEmpty();
+        assertThat(WindowsArguments.recover(words("get L"), "java @file Ł", "k.jar get L"))
+                .isEmpty();
+        assertThat(WindowsArguments.recover(words("get k"), "java -jar tool.jar run", "tool.jar run"))
+                .isEmpty();
     }
 
     @Test
     void a_star_looks_altered_only_if_it_was_expanded() {
-        assertThat(WindowsArguments.lookAltered(words("get a.txt"), "k.jar get *.txt")).isTrue();
-        assertThat(WindowsArguments.lookAltered(words("get *.txt"), "k.jar get *.txt")).isFalse();
+        assertThat(WindowsArguments.lookAltered(words("get a.txt"), "k.jar get *.txt"))
+                .isTrue();
+        assertThat(WindowsArguments.lookAltered(words("get *.txt"), "k.jar get *.txt"))
+                .isFalse();
     }
 
     @Test

@@ -24,20 +24,21 @@ class WindowsProcessesTest {
         Files.createFile(bin.resolve("mvn"));
         Path batch = Files.createFile(bin.resolve("mvn.cmd"));
 
-        ProcessBuilder builder = program("mvn", "verify", "a&b", "%PATH%", "", "5\" & more", "a b\\");
+        ProcessBuilder builder = program("mvn", "verify", "a&b", "", "5\" & more", "a b\\");
 
-        assertThat(builder.command()).endsWith("/c", "\"%" + WindowsProcesses.BATCH_CALL + "%\"");
-        String call = builder.environment().get(WindowsProcesses.BATCH_CALL);
-        assertThat(call).endsWith(" verify \"a&b\" \"%PATH%\" \"\" \"5\"\" & more\" \"a b\\\\\"");
+        String quoted = builder.command().get(builder.command().indexOf("/c") + 1);
+        String call = quoted.substring(1, quoted.length() - 1);
+        assertThat(call).endsWith(" verify \"a&b\" \"\" \"5\"\" & more\" \"a b\\\\\"");
         assertThat(WindowsArguments.split(call))
-                .containsExactly(batch.toString(), "verify", "a&b", "%PATH%", "", "5\" & more", "a b\\");
+                .containsExactly(batch.toString(), "verify", "a&b", "", "5\" & more", "a b\\");
     }
 
     @Test
-    void a_batch_file_that_is_missing_or_would_get_a_line_break_is_not_run() throws IOException {
+    void a_batch_file_that_is_missing_or_would_get_other_text_is_not_run() throws IOException {
         assertThatIOException().isThrownBy(() -> program("job.bat")).withMessageContaining("Cannot find job.bat");
         Files.createFile(bin.resolve("job.bat"));
         assertThatIOException().isThrownBy(() -> program("job.bat", "a\nb")).withMessageContaining("line break");
+        assertThatIOException().isThrownBy(() -> program("job.bat", "%OS%")).withMessageContaining("percent sign");
     }
 
     @Test

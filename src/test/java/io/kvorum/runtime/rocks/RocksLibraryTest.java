@@ -39,7 +39,8 @@ class RocksLibraryTest {
     @Test
     void only_the_copies_of_ended_processes_are_deleted(@TempDir Path place) throws IOException {
         for (String suffix : List.of("-7-123", "-8-123", "123", "-data")) {
-            Files.createFile(Files.createDirectory(place.resolve("kvorum-rocksdb" + suffix)).resolve("library.dll"));
+            Files.createFile(Files.createDirectory(place.resolve("kvorum-rocksdb" + suffix))
+                    .resolve("library.dll"));
         }
 
         RocksLibrary.deleteAbandonedCopies(place, pid -> pid == 7);
