@@ -93,16 +93,18 @@ final class RocksLibrary {
 
     /** RocksDB would delete its copy only at a normal exit, and leave 17 MB behind at each crash. */
     private static void unpackAndLoad() throws IOException {
+        long ownPid = ProcessHandle.current().pid();
         Path place = placeWithRoom();
-        Path directory = Files.createTempDirectory(
-                place, COPY_PREFIX + "-" + ProcessHandle.current().pid() + "-");
+        Path directory = Files.createTempDirectory(place, COPY_PREFIX + "-" + ownPid + "-");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
             deleteCopy(directory);
         }
         if (OperatingSystem.isWindows()) {
-            deleteAbandonedCopies(place, pid -> ProcessHandle.of(pid).isPresent());
+            // An earlier process may have had this pid. Our own copy is loaded by now, and so cannot be deleted.
+            deleteAbandonedCopies(
+                    place, pid -> pid != ownPid && ProcessHandle.of(pid).isPresent());
         }
     }
 
