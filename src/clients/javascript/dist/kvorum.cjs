@@ -98,7 +98,17 @@ function checkOptions(options, known) {
 
 // src/time.js
 var MAX_TIMER_DELAY = 2 ** 31 - 1;
+var LEAP_TOLERANCE = 1e3;
 var now = () => performance.now();
+var LeapDetector = class {
+  #offset = Date.now() - now();
+  /** Returns whether there was a leap since the last call. */
+  poll() {
+    const before = this.#offset;
+    this.#offset = Date.now() - now();
+    return this.#offset - before > LEAP_TOLERANCE;
+  }
+};
 function backoff(attempt, { initial, max }) {
   return Math.min(max, initial * 2 ** attempt) * (0.5 + Math.random() / 2);
 }
@@ -2478,8 +2488,10 @@ var Lease = class {
   /** @type {string | undefined} */
   #etag;
   #mayBeWritten = false;
-  /** The monotonic clock may stand still while the machine sleeps, so both clocks count. */
-  #expiry = { monotonic: 0, wall: 0 };
+  #expiry = 0;
+  #leaps = new LeapDetector();
+  /** Where now() stops in sleep, only a renewal can tell whether the key has expired meanwhile. */
+  #mayHaveSlept = false;
   /**
    * @param {Dispatcher} dispatcher
    * @param {string} name
@@ -2497,7 +2509,11 @@ var Lease = class {
     this.#holder = String(holder);
   }
   remaining() {
-    return Math.min(this.#expiry.monotonic - now(), this.#expiry.wall - Date.now());
+    return this.#expiry - now();
+  }
+  timeToRenewal() {
+    if (this.#leaps.poll()) this.#mayHaveSlept = true;
+    return this.#mayHaveSlept ? 0 : this.remaining() - this.duration * 2 / 3;
   }
   /**
    * Makes one attempt. The signal does not abort the write, because a release needs its result.
@@ -2509,7 +2525,7 @@ var Lease = class {
     signal.throwIfAborted();
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
     const ttl = Math.max(this.#ttl, this.atLeast);
-    this.#expiry = this.#nextExpiry();
+    this.#expiry = now() + this.duration;
     let written;
     try {
       written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), {});
@@ -2533,7 +2549,7 @@ var Lease = class {
    * @returns {Promise<string | undefined>} why the lock is lost, if it is
    */
   async renew(signal) {
-    const expiry = this.#nextExpiry();
+    const expiry = now() + this.duration;
     const ttl = Math.max(this.#ttl, this.keptUntil - now());
     const timeout = Math.min(this.duration / 4, MAX_RENEWAL_TIMEOUT);
     const options = { timeout, signal, urgent: true };
@@ -2543,6 +2559,7 @@ var Lease = class {
       if (!written?.etag) return "The lease expired before the node responded";
       this.#etag = written.etag;
       if (this.remaining() > 0) this.#expiry = expiry;
+      this.#mayHaveSlept = false;
       return void 0;
     } catch (error) {
       if (!(error instanceof ConditionFailedError)) throw error;
@@ -2577,9 +2594,6 @@ var Lease = class {
     const release = ttl >= 1 ? this.#put({ renewed: true, released: true }, { ifMatch, ttl }) : Operation.delete(this.#key, { ifMatch });
     return wasApplied(this.#execute(release, { urgent: true }));
   }
-  #nextExpiry() {
-    return { monotonic: now() + this.duration, wall: Date.now() + this.duration };
-  }
   /**
    * @param {{ renewed: boolean, released?: boolean }} state
    * @param {import('./operations.js').WriteOptions} options
@@ -2613,7 +2627,7 @@ function describeProcess() {
 }
 
 // src/lock.js
-var EXPIRY_CHECK_INTERVAL = 1e3;
+var CHECK_INTERVAL = 500;
 var MAX_RETRY_DELAY = 500;
 var FencedLock = class {
   #dispatcher;
@@ -2656,7 +2670,7 @@ var FencedLock = class {
     this.#checkExpiry();
     return this.#loss.signal;
   }
-  /** Returns whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+  /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
   isHeld() {
     this.#checkExpiry();
     return !this.#holding.signal.aborted;
@@ -2694,18 +2708,18 @@ var FencedLock = class {
   }
   #watchExpiry() {
     if (!this.isHeld()) return;
-    const delay = Math.min(EXPIRY_CHECK_INTERVAL, this.#lease.remaining());
+    const delay = Math.min(CHECK_INTERVAL, this.#lease.remaining());
     this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
   }
   async #keepRenewing() {
     const lease = this.#lease;
     const { signal } = this.#holding;
     while (this.isHeld()) {
-      const dueIn = lease.remaining() - lease.duration * 2 / 3;
+      const dueIn = lease.timeToRenewal();
       const retryDelay = this.#renewalError ? Math.min(lease.duration / 10, MAX_RETRY_DELAY) : 0;
       try {
-        await sleep(Math.max(dueIn, retryDelay), { signal, ref: false });
-        if (!this.isHeld()) return;
+        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
+        if (dueIn > CHECK_INTERVAL || !this.isHeld()) continue;
         const lossReason = await lease.renew(signal);
         if (lossReason) this.#lose(lossReason);
         this.#renewalError = void 0;

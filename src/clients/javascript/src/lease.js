@@ -14,7 +14,7 @@ import {
   wasApplied,
 } from './errors.js';
 import { Operation } from './operations.js';
-import { now } from './time.js';
+import { LeapDetector, now } from './time.js';
 import { packed } from './writes.js';
 
 /** @import { Dispatcher, DispatchOptions } from './dispatcher.js' */
@@ -36,8 +36,10 @@ export class Lease {
   /** @type {string | undefined} */
   #etag;
   #mayBeWritten = false;
-  /** The monotonic clock may stand still while the machine sleeps, so both clocks count. */
-  #expiry = { monotonic: 0, wall: 0 };
+  #expiry = 0;
+  #leaps = new LeapDetector();
+  /** Where now() stops in sleep, only a renewal can tell whether the key has expired meanwhile. */
+  #mayHaveSlept = false;
 
   /**
    * @param {Dispatcher} dispatcher
@@ -57,7 +59,12 @@ export class Lease {
   }
 
   remaining() {
-    return Math.min(this.#expiry.monotonic - now(), this.#expiry.wall - Date.now());
+    return this.#expiry - now();
+  }
+
+  timeToRenewal() {
+    if (this.#leaps.poll()) this.#mayHaveSlept = true;
+    return this.#mayHaveSlept ? 0 : this.remaining() - (this.duration * 2) / 3;
   }
 
   /**
@@ -72,7 +79,7 @@ export class Lease {
     // with an acknowledged write.
     const condition = found ? { ifMatch: found.etag } : { ifAbsent: true };
     const ttl = Math.max(this.#ttl, this.atLeast);
-    this.#expiry = this.#nextExpiry();
+    this.#expiry = now() + this.duration;
     let written;
     try {
       written = await this.#execute(this.#put({ renewed: false }, { ...condition, ttl }), {});
@@ -97,7 +104,7 @@ export class Lease {
    * @returns {Promise<string | undefined>} why the lock is lost, if it is
    */
   async renew(signal) {
-    const expiry = this.#nextExpiry();
+    const expiry = now() + this.duration;
     // Every write covers atLeast, because the holder may die before its release.
     const ttl = Math.max(this.#ttl, this.keptUntil - now());
     // A node that hangs must leave time to ask another one.
@@ -109,6 +116,7 @@ export class Lease {
       if (!written?.etag) return 'The lease expired before the node responded';
       this.#etag = written.etag;
       if (this.remaining() > 0) this.#expiry = expiry;
+      this.#mayHaveSlept = false;
       return undefined;
     } catch (error) {
       if (!(error instanceof ConditionFailedError)) throw error;
@@ -151,10 +159,6 @@ export class Lease {
         ? this.#put({ renewed: true, released: true }, { ifMatch, ttl })
         : Operation.delete(this.#key, { ifMatch });
     return wasApplied(this.#execute(release, { urgent: true }));
-  }
-
-  #nextExpiry() {
-    return { monotonic: now() + this.duration, wall: Date.now() + this.duration };
   }
 
   /**

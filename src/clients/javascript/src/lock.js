@@ -2,7 +2,7 @@ import { KvorumError } from './errors.js';
 import { now, onAbort, sleep, startTimer } from './time.js';
 
 /** Timers stand still while the machine sleeps, so the clocks are read at least this often. */
-const EXPIRY_CHECK_INTERVAL = 1000;
+const CHECK_INTERVAL = 500;
 const MAX_RETRY_DELAY = 500;
 
 /** An acquired lock, whose lease is renewed until it is closed or lost. */
@@ -49,7 +49,7 @@ export class FencedLock {
     return this.#loss.signal;
   }
 
-  /** Returns whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+  /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
   isHeld() {
     this.#checkExpiry();
     return !this.#holding.signal.aborted;
@@ -93,7 +93,7 @@ export class FencedLock {
 
   #watchExpiry() {
     if (!this.isHeld()) return;
-    const delay = Math.min(EXPIRY_CHECK_INTERVAL, this.#lease.remaining());
+    const delay = Math.min(CHECK_INTERVAL, this.#lease.remaining());
     this.#cancelExpiryCheck = startTimer(delay, () => this.#watchExpiry(), { ref: false });
   }
 
@@ -101,11 +101,11 @@ export class FencedLock {
     const lease = this.#lease;
     const { signal } = this.#holding;
     while (this.isHeld()) {
-      const dueIn = lease.remaining() - (lease.duration * 2) / 3;
+      const dueIn = lease.timeToRenewal();
       const retryDelay = this.#renewalError ? Math.min(lease.duration / 10, MAX_RETRY_DELAY) : 0;
       try {
-        await sleep(Math.max(dueIn, retryDelay), { signal, ref: false });
-        if (!this.isHeld()) return;
+        await sleep(Math.max(Math.min(dueIn, CHECK_INTERVAL), retryDelay), { signal, ref: false });
+        if (dueIn > CHECK_INTERVAL || !this.isHeld()) continue;
         const lossReason = await lease.renew(signal);
         if (lossReason) this.#lose(lossReason);
         this.#renewalError = undefined;

@@ -1,8 +1,21 @@
 // Monotonic time, timers and abortable waits. All durations are milliseconds.
 
 const MAX_TIMER_DELAY = 2 ** 31 - 1;
+const LEAP_TOLERANCE = 1000;
 
 export const now = () => performance.now();
+
+/** Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set. */
+export class LeapDetector {
+  #offset = Date.now() - now();
+
+  /** Returns whether there was a leap since the last call. */
+  poll() {
+    const before = this.#offset;
+    this.#offset = Date.now() - now();
+    return this.#offset - before > LEAP_TOLERANCE;
+  }
+}
 
 /**
  * Returns a delay that doubles with each attempt. Jitter keeps competing clients out of step.

@@ -33,7 +33,7 @@ function connectAsBrowser(t, nodes, settings) {
 }
 
 /**
- * A lease also ends by the wall clock. The result moves the monotonic clock on.
+ * A lease is renewed early if only the wall clock runs. The result moves the monotonic clock on.
  * @param {import('node:test').TestContext} t
  */
 function stopBothClocks(t) {
@@ -395,9 +395,10 @@ test('a renewal without an id leaves a node that hangs, well within the lease', 
   const node = await mock(t, MISSING, 'ok', 'hang', 'ok');
   /** @type {import('kvorum').LockOptions} */
   const options = { lease: 3000 };
-  stopBothClocks(t);
+  const pass = stopBothClocks(t);
   const timers = t.mock.method(globalThis, 'setTimeout');
   const lock = await connect(t, [node], { retryWrites: false }).lock('report', options);
+  pass(1000);
   await until(() => node.items.length > 3 || !lock.isHeld());
   // The hanging renewal was given a quarter of the lease.
   assert(lock.isHeld() && timers.mock.calls.some(({ arguments: [, delay] }) => delay === 750));
@@ -417,9 +418,20 @@ test('a client that keeps a lock busy pauses after three seconds', async (t) => 
   assert((await kv.lock('report', { maxWait: Infinity, signal: AbortSignal.timeout(10_000) })).isHeld());
 });
 
-test('a lock is lost when the machine has slept through its lease', async (t) => {
-  const lock = await connect(t, [await mock(t, problem(404, 'not_found'), 'ok')]).lock('report');
-  const woken = Date.now() + 20_000;
-  t.mock.method(Date, 'now', () => woken);
-  assert(!lock.isHeld());
+test('a leap of the wall clock renews a lock within a second, and only a refusal loses it', async (t) => {
+  const node = await mock(t, MISSING, 'ok', 'drop', 'ok', FAILED, MISSING);
+  let wall = Date.now();
+  t.mock.method(Date, 'now', () => wall);
+  const lock = await connect(t, [node], { retryWrites: false }).lock('report', { lease: 600_000 });
+  const timers = t.mock.method(globalThis, 'setTimeout');
+  await until(() => timers.mock.calls.some(({ arguments: [, delay] }) => delay === 500));
+  assert.equal(node.items.length, 2);
+
+  wall += 86_400_000;
+  await until(() => node.items.length > 3 || !lock.isHeld());
+  assert(lock.isHeld());
+
+  wall += 86_400_000;
+  await until(() => !lock.isHeld());
+  assert.match(await lock.lost(), /no longer exists/);
 });

@@ -13,6 +13,7 @@ export class Lease {
     duration: number;
     atLeast: number;
     remaining(): number;
+    timeToRenewal(): number;
     /**
      * Makes one attempt. The signal does not abort the write, because a release needs its result.
      * @param {AbortSignal} signal

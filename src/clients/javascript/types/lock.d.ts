@@ -14,7 +14,7 @@ export class FencedLock {
     get token(): bigint;
     /** Aborts when the lock is lost, with a KvorumError as its reason. */
     get signal(): AbortSignal;
-    /** Returns whether the lease is still valid, by the clocks alone. Once false, it stays false. */
+    /** Returns whether the lease is still valid, by the clock alone. Once false, it stays false. */
     isHeld(): boolean;
     /**
      * Resolves with the reason when the lock is lost, and never after close().

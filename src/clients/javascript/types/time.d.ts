@@ -51,6 +51,12 @@ export function sleep(delay: number, options: {
     ref?: boolean;
 }): Promise<void>;
 export function now(): number;
+/** Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set. */
+export class LeapDetector {
+    /** Returns whether there was a leap since the last call. */
+    poll(): boolean;
+    #private;
+}
 /**
  * Stands in for Promise.withResolvers(), which Node 20 lacks.
  * @template [T=void]

@@ -27,7 +27,7 @@ from ._errors import (
 from ._operations import Operation
 from ._runtime import Condition
 from ._session import Session
-from ._time import Duration, backoff, now, to_seconds
+from ._time import Duration, LeapDetector, backoff, now, to_seconds
 from ._values import Entry
 from ._writes import packed
 
@@ -38,7 +38,7 @@ _DEFAULT_MAX_WAIT = 10
 _LONGEST_TURN = 3
 _PAUSE = 0.6
 # Timers stand still while the machine is suspended, so they must be short.
-_CHECK_INTERVAL = 1
+_CHECK_INTERVAL = 0.5
 _MAX_RELEASE_ATTEMPTS = 3
 # How long a release may delay an interrupt or a cancellation.
 _CLEANUP_WAIT = 1
@@ -91,6 +91,8 @@ class Lease:
         self._may_own_key = False
         self._etag: str | None = None
         self._expires_at = 0.0
+        self._leaps = LeapDetector()
+        self._may_have_slept = False
         self._keep_until = 0.0
         self._renewal_error: KvorumError | None = None
 
@@ -234,7 +236,7 @@ class Lease:
         transport.stop_listeners.add(self._ended.notify_all)
         try:
             retry_at = 0.0
-            while await self._wait_until(max(retry_at, self._expires_at - self._duration * 2 / 3)):
+            while await self._wait_for_renewal(retry_at):
                 started_at = now()
                 try:
                     await self._renew()
@@ -248,9 +250,13 @@ class Lease:
                 _logger.warning("The lock %r was lost. %s", self.name, self.loss)
                 await transport.runtime.call_application(self._on_lost, self.loss)
 
-    async def _wait_until(self, time: float) -> bool:
-        """Returns whether the lock is still held then."""
+    async def _wait_for_renewal(self, retry_at: float) -> bool:
+        """Returns whether the lock is still held when its renewal is due."""
         while self.is_held():
+            # Where now() stops in sleep, only the cluster can tell whether the key has expired.
+            self._may_have_slept |= self._leaps.poll()
+            due_at = 0 if self._may_have_slept else self._expires_at - self._duration * 2 / 3
+            time = max(due_at, retry_at)
             if self._owner and self._owner() is None:
                 self._lose("Its object was garbage-collected. Use `with`, or keep and close it")
             elif now() >= time:
@@ -277,6 +283,7 @@ class Lease:
         self._etag = written.etag
         if self.is_held():
             self._expires_at = sent_at + self._duration
+            self._may_have_slept = False
             self._renewal_error = None
 
     async def _check_owner(self) -> None:

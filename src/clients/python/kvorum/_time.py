@@ -1,4 +1,4 @@
-"""Clocks, durations and pauses. The local wall clock decides nothing."""
+"""Clocks, durations and pauses. The local wall clock only brings renewals forward."""
 
 import random
 import sys
@@ -10,12 +10,26 @@ Duration = float | timedelta
 # Rivals must get out of step even if their applications seed the global generator alike.
 uniform = random.SystemRandom().uniform
 
+_LEAP_TOLERANCE = 1
+
 
 def now() -> float:
     """Monotonic seconds. On Linux they count a suspension, during which a lease runs out too."""
     if sys.platform == "linux":
         return time.clock_gettime(time.CLOCK_BOOTTIME)
     return time.monotonic()
+
+
+class LeapDetector:
+    """Notices when the wall clock leaps ahead of now(): the machine slept, or its clock was set."""
+
+    def __init__(self) -> None:
+        self._offset = time.time() - now()
+
+    def poll(self) -> bool:
+        """Returns whether there was a leap since the last call."""
+        before, self._offset = self._offset, time.time() - now()
+        return self._offset - before > _LEAP_TOLERANCE
 
 
 def to_seconds(name: str, duration: Duration, *, minimum: float = 0.001) -> float:

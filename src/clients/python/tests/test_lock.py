@@ -4,11 +4,14 @@ import asyncio
 import gc
 import threading
 import time
+from collections.abc import Callable
 
 import pytest
 from conftest import LONG, Mock, problem, until
 
 from kvorum import AsyncKvorum, Kvorum, UnavailableError
+from kvorum._runtime import Condition
+from kvorum._time import now
 
 
 def test_a_lock_is_lost_when_its_lease_cannot_be_renewed(mock: Mock) -> None:
@@ -128,3 +131,46 @@ def test_a_renewal_does_not_wait_for_a_connection(mock: Mock) -> None:
         until(lambda: node.stored["lock:report"]["value"]["renewed"])
         assert "k" not in node.stored
         renewed.set()
+
+
+def leap_a_day(monkeypatch: pytest.MonkeyPatch) -> None:
+    wall = time.time
+    monkeypatch.setattr(time, "time", lambda: wall() + 86_400)
+
+
+def test_a_leap_of_the_wall_clock_renews_a_lock_and_only_a_refusal_loses_it(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+        lock = kv.lock("report", lease=600)
+        node.script = ["drop", "store"]
+        leap_a_day(monkeypatch)
+        until(lambda: node.stored["lock:report"]["value"]["renewed"])
+        assert lock.is_held()
+
+        node.stored.clear()
+        leap_a_day(monkeypatch)
+        assert "no longer exists" in lock.lost().result(LONG)
+
+
+def test_a_task_that_slept_through_its_lease_hears_of_the_loss_within_a_second(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def sleep_through(_: Condition, predicate: Callable[[], object], deadline: float) -> bool:
+        waits.append(deadline - now())
+        monkeypatch.undo()
+        node.stored.clear()
+        leap_a_day(monkeypatch)
+        return bool(predicate())
+
+    async def main() -> str:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            lock = await kv.lock("report", lease=600)
+            monkeypatch.setattr(Condition, "wait_for", sleep_through)
+            return await asyncio.wait_for(lock.lost(), LONG)
+
+    node = mock("store")
+    waits: list[float] = []
+    assert "no longer exists" in asyncio.run(main())
+    assert waits[0] <= 0.5

@@ -114,8 +114,9 @@ final class Acquisition {
 
     private Future<Lease> take(GetResult read) {
         long sentNanos = loop.clock().nanoTime();
+        LeapDetector leaps = new LeapDetector(loop.clock());
         return key.take(read).compose(written -> {
-            Lease lease = new Lease(loop, key, options, written, sentNanos);
+            Lease lease = new Lease(loop, key, options, written, sentNanos, leaps);
             if (options.renew() && (!lease.isHeld() || written.etag() == null)) {
                 return Future.failedFuture(new TimeoutException(
                         "Could not acquire the lock: the request took so long that little or no time was left on the"

@@ -22,12 +22,14 @@ final class Lease implements LockHandle {
     private static final long LONGEST_REQUEST_MILLIS = 2000;
 
     private static final long SHORTEST_REQUEST_MILLIS = 250;
+    private static final long LEAP_CHECK_MILLIS = 500;
 
     /** A lease may last for days, and the caller of an extension cannot wait that long to hear of a failure. */
     private static final int EXTENSION_ATTEMPTS = 3;
 
     private final Loop loop;
     private final LockKey key;
+    private final LeapDetector leaps;
     private final long token;
     private final Promise<String> lost = Promise.promise();
     private final Promise<Void> ended = Promise.promise();
@@ -47,9 +49,11 @@ final class Lease implements LockHandle {
     private long endNanos;
     private boolean over;
 
-    Lease(Loop loop, LockKey key, LockOptions terms, PutResult taken, long sentNanos) {
+    /** @param leaps was created before the write was sent */
+    Lease(Loop loop, LockKey key, LockOptions terms, PutResult taken, long sentNanos, LeapDetector leaps) {
         this.loop = loop;
         this.key = key;
+        this.leaps = leaps;
         this.terms = terms;
         this.keptUntilNanos = loop.clock().nanoTime() + terms.atLeast().toNanos();
         // A counter in the value would restart when the key expires. Timestamps keep growing, even after a purge.
@@ -83,22 +87,32 @@ final class Lease implements LockHandle {
         return ended.future();
     }
 
-    /** Schedules the lease's expiry, and a renewal for when a third of the lease has passed. */
+    /** Schedules the lease's expiry and its renewal. */
     synchronized void keep() {
-        long leftMillis = planExpiry();
+        planExpiry();
         if (terms.renew()) {
-            renewal = loop.scheduler()
-                    .after(Math.max(0, leftMillis - terms.lease().toMillis() * 2 / 3), () -> renew(1));
+            planRenewal();
         }
     }
 
-    /** Schedules the lease's expiry, and returns the milliseconds until then. */
-    private synchronized long planExpiry() {
-        long leftMillis = Math.max(
-                0, TimeUnit.NANOSECONDS.toMillis(endNanos - loop.clock().nanoTime()));
+    /**
+     * A renewal is due when a third of the lease has passed, or the wall clock has leapt. The monotonic clock stops while the machine
+     * sleeps, so only the cluster can tell whether the key has expired meanwhile.
+     */
+    private void planRenewal() {
+        long dueMillis = leaps.poll() ? 0 : leftMillis() - terms.lease().toMillis() * 2 / 3;
+        renewal = dueMillis > LEAP_CHECK_MILLIS
+                ? loop.scheduler().after(LEAP_CHECK_MILLIS, this::planRenewal)
+                : loop.scheduler().after(Math.max(0, dueMillis), () -> renew(1));
+    }
+
+    private void planExpiry() {
         expiry.cancel();
-        expiry = loop.scheduler().after(leftMillis, () -> lose("The lease was not renewed in time" + trouble));
-        return leftMillis;
+        expiry = loop.scheduler().after(leftMillis(), () -> lose("The lease was not renewed in time" + trouble));
+    }
+
+    private synchronized long leftMillis() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - loop.clock().nanoTime()));
     }
 
     /** Renews now with new durations, and returns whether the lock is still held. */

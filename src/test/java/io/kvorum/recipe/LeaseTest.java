@@ -4,6 +4,7 @@ import static io.kvorum.testing.Futures.await;
 import static io.kvorum.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.client.GetOptions;
 import io.kvorum.client.MemoryKvClient;
 import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.UnknownOutcomeException;
@@ -29,6 +30,8 @@ class LeaseTest {
             .margin(Duration.ofMillis(MARGIN))
             .maxWait(Duration.ZERO)
             .holder("Ada");
+    private static final LockOptions FOR_A_MINUTE = ONCE.lease(Duration.ofMinutes(1));
+    private static final long HOUR = 3_600_000;
 
     private long skew;
     private final VirtualTime time = new VirtualTime();
@@ -136,6 +139,60 @@ class LeaseTest {
 
         await(paused.release());
         failure(take(0), LockHeldException.class);
+    }
+
+    /** Moves the wall clocks of the holder and the cluster, but neither the monotonic clock nor the timers. */
+    private void sleep(long millis) {
+        time.clock().setWallMillis(time.clock().wallMillis() + millis);
+    }
+
+    private String storedEtag() {
+        return await(cluster.get("lock:job", GetOptions.DEFAULT.linearizable())).etag();
+    }
+
+    @Test
+    void a_holder_that_slept_through_its_lease_hears_of_the_loss_within_a_second() {
+        Lease lease = await(take(FOR_A_MINUTE));
+        sleep(HOUR);
+        taken();
+        time.advance(1000);
+        assertThat(lease.lost().result()).isEqualTo("The lock is now held by another owner");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_answer_from_before_a_sleep_does_not_hide_the_loss(boolean ofRenewal) {
+        cluster.plan(ofRenewal ? new Fault[] {Fault.NONE, Fault.ANSWER_LATE} : new Fault[] {Fault.ANSWER_LATE});
+        Future<Lease> lease = take(FOR_A_MINUTE);
+        time.advance(ofRenewal ? 20_000 : 0);
+        sleep(HOUR);
+        cluster.deliver();
+        time.advance(1000);
+        assertThat(await(lease).lost().result()).isEqualTo("The lock's key no longer exists");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "REFUSED"})
+    void a_step_of_the_wall_clock_costs_one_renewal_and_not_the_lock(Fault ofRenewal) {
+        Lease lease = await(take(FOR_A_MINUTE));
+        String taken = storedEtag();
+        sleep(HOUR);
+        skew = -HOUR;
+        cluster.plan(ofRenewal);
+        time.advance(1000);
+        String renewed = storedEtag();
+        time.advance(10_000);
+        assertThat(renewed).isNotEqualTo(taken).isEqualTo(storedEtag());
+        assertThat(lease.isHeld()).isTrue();
+    }
+
+    @Test
+    void a_leap_does_not_renew_a_fixed_lease() {
+        await(take(FOR_A_MINUTE.renew(false)));
+        String taken = storedEtag();
+        sleep(5000);
+        time.advance(1000);
+        assertThat(storedEtag()).isEqualTo(taken);
     }
 
     @Test

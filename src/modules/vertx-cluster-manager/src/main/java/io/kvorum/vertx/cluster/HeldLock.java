@@ -118,8 +118,9 @@ final class HeldLock implements LockHandle {
         if (isOver) {
             return;
         }
-        boolean followsGap = heartbeats.isValid() && !heartbeats.isValidSince(writtenMillis) && renewal.succeeded();
-        if (renewal.isComplete() && (followsGap || scheduler.monotonicMillis() >= renewalDueMillis)) {
+        boolean followsGap = heartbeats.isValid() && !heartbeats.isValidSince(writtenMillis);
+        boolean isUrgent = (followsGap || heartbeats.mayHaveSleptSince(writtenMillis)) && renewal.succeeded();
+        if (renewal.isComplete() && (isUrgent || scheduler.monotonicMillis() >= renewalDueMillis)) {
             renewal = renewals.run();
         }
         scheduler.after(Math.min(CHECK_MILLIS, terms.leaseMillis() / 10)).onSuccess(due -> check());

@@ -46,7 +46,9 @@
  * time, counted from when it was sent. The contender's read thus falls into a gap in that lease. {@code isHeld()} demands
  * that there was no gap since the lock key was last written. A write after the gap and the contender's delete expect the
  * same version, so only one succeeds. {@code isHeld()} also demands that the lock key's own lease lasts, and that the key
- * has never expired, because any client may have taken it then. No two clocks are compared.
+ * has never expired, because any client may have taken it then. No two machines' clocks are compared.
+ * The exception is a machine whose monotonic clock stops in sleep. It renews its locks when its wall clock leaps ahead,
+ * and learns of a loss from the answer.
  *
  * <p><b>Nothing stays locked.</b> A lock is released once the application has been told of its loss. A release is
  * repeated until it succeeds. After a write without an answer, the member looks for that write for a quarter of an hour,

@@ -144,6 +144,34 @@ class LocksTest {
     }
 
     @Test
+    void a_holder_whose_key_expired_in_its_sleep_hears_of_it_within_a_second() {
+        Future<String> lost = take(holder).lost();
+
+        world.write("lock:job", null, null);
+        holder.wallLeap = 60_000;
+        world.pass(1_000);
+
+        assertThat(lost.result()).contains("no longer exists");
+    }
+
+    @Test
+    void a_leap_alone_keeps_the_lock_and_renews_it_at_once_and_after_the_next_heartbeat() {
+        HeldLock lock = take(holder);
+        List<String> written = new ArrayList<>();
+        String heartbeat = Heartbeat.PREFIX + holder.id;
+        world.watch((key, json) -> written.add(key));
+        world.runUntil(() -> written.contains(heartbeat), 3_000);
+        written.clear();
+
+        holder.wallLeap = 60_000;
+        world.pass(5_000);
+
+        written.retainAll(List.of("lock:job", heartbeat));
+        assertThat(written).containsExactly("lock:job", heartbeat, "lock:job", heartbeat);
+        assertThat(lock.isHeld()).isTrue();
+    }
+
+    @Test
     void callers_are_served_in_order_and_let_another_member_in() {
         List<Integer> served = new ArrayList<>();
         IntStream.range(0, 100).forEach(i -> waitAt(holder).onSuccess(lock -> {

@@ -38,6 +38,7 @@ final class SimMember implements SharedStore, LoopTimers, RegistrationListener {
     boolean isDead;
     boolean hasFounded;
     long extraLatency;
+    long wallLeap;
 
     /** If positive, conditional writes time out, and are applied this long after they were sent. */
     long writeDelay;
@@ -207,7 +208,7 @@ final class SimMember implements SharedStore, LoopTimers, RegistrationListener {
 
     @Override
     public long wallMillis() {
-        return world.now();
+        return world.now() + wallLeap;
     }
 
     @Override
