@@ -1,6 +1,7 @@
 # Three nodes on one machine, reachable on 127.0.0.1:8080, :8081 and :8082 only.
 #
-#   mvn -Dmaven.test.skip=true package && deploy/build-image
+#   mvn -pl :kvorum "-Dmaven.test.skip=true" package
+#   docker build -f deploy/Dockerfile -t kvorum:dev .
 #   docker compose -f deploy/compose.yaml up -d
 #   java -jar target/kvorum.jar cluster nodes --server http://localhost:8080
 #

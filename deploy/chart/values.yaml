@@ -8,7 +8,7 @@
 # A single node is unavailable during restarts.
 replicas: 3
 
-# There is no public image: deploy/build-image makes one for your registry.
+# There is no public image: deploy/Dockerfile makes one for your registry.
 image:
   repository: kvorum
   # Empty for the chart's appVersion.

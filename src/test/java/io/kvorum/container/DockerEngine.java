@@ -38,7 +38,7 @@ final class DockerEngine {
 
     private static Optional<String> missing() {
         if (!OS.LINUX.isCurrentOs()) {
-            return Optional.of("the image is made of this machine's libraries, so it can be built only on Linux");
+            return Optional.of("their base image is made of this machine's libraries, which needs Linux");
         }
         if (!"true".equals(System.getenv("TESTCONTAINERS_RYUK_DISABLED"))) {
             return Optional.of("TESTCONTAINERS_RYUK_DISABLED=true is not set, and its image cannot be pulled");
