@@ -1,5 +1,6 @@
-// The surface of release 0.6.0. Programs depend on all of it, so nothing here may be removed.
+// The surface of releases 0.6.0 and 0.7.0. Programs depend on all of it, so nothing here may be removed.
 // The linter type-checks this file against the declarations, which pins the released types too.
+// hosts.test.js and types/ pin what 0.7.0 added for CommonJS and for typed values.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -41,8 +42,21 @@ const MEMBERS = {
     Symbol.asyncDispose,
   ],
   FencedLock: ['token', 'signal', 'isHeld', 'lost', 'close', 'closeNow', Symbol.asyncDispose],
-  Mirror: ['get', 'getEntry', 'has', 'size', 'isCurrent', 'status', 'close', Symbol.iterator],
-  Watch: ['next', 'close', Symbol.asyncIterator],
+  Mirror: [
+    'get',
+    'getEntry',
+    'has',
+    'size',
+    'keys',
+    'values',
+    'entries',
+    'isCurrent',
+    'status',
+    'close',
+    Symbol.iterator,
+    Symbol.asyncDispose,
+  ],
+  Watch: ['next', 'return', 'close', Symbol.asyncIterator, Symbol.asyncDispose],
   Outcome: ['entry'],
 };
 const EXPIRES = new Date('2040-01-01');

@@ -8,7 +8,10 @@ import io.kvorum.bus.CoordinatorMessages.GetReceived;
 import io.kvorum.bus.CoordinatorMessages.GetSharedDigests;
 import io.kvorum.bus.CoordinatorMessages.ListHeld;
 import io.kvorum.bus.StorageMessages.ScanBuckets;
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Topology;
 import io.kvorum.node.state.StateFile;
+import io.kvorum.protocol.InternalHeaders;
 import io.kvorum.protocol.PeerCalls;
 import io.kvorum.protocol.TransferCodec;
 import io.kvorum.version.MalformedRecordException;
@@ -20,9 +23,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes that level 7 added, as 0.6.0 wrote them. Each is read, and written again the same. */
+/** The bytes that level 7 added, as 0.6.0 and 0.7.0 wrote them. Each is read, and written again the same. */
 class Level7FormsTest {
     private static final Release RELEASE = Release.VERSION_0_6;
     private static final StoredNodes MOVED = new StoredNodes(RELEASE, 3, true);
@@ -68,9 +72,10 @@ class Level7FormsTest {
     }
 
     /** A reader takes the members that it knows, so this form may gain some. */
-    @Test
-    void the_status_of_a_node_keeps_its_members() throws MalformedRecordException {
-        JsonObject status = new JsonObject(Forms.read(RELEASE + "/status.json"));
+    @ParameterizedTest
+    @EnumSource(names = {"VERSION_0_6", "VERSION_0_7"})
+    void the_status_of_a_node_keeps_its_members(Release release) throws MalformedRecordException {
+        JsonObject status = new JsonObject(Forms.read(release + "/status.json"));
         assertThat(Level6FormsTest.answeredAgain(PeerCalls.STATUS, status.toBuffer())
                         .getMap())
                 .containsAllEntriesOf(status.getMap());
@@ -85,14 +90,26 @@ class Level7FormsTest {
         assertThat(again.getMap()).containsAllEntriesOf(status.getMap());
     }
 
-    @Test
-    void the_files_of_members_voters_and_incarnations_are_those_of_the_release()
+    @ParameterizedTest
+    @EnumSource(names = {"VERSION_0_6", "VERSION_0_7"})
+    void the_files_of_members_voters_and_incarnations_are_those_of_the_release(Release release)
             throws IOException, MalformedRecordException {
-        Map<String, byte[]> files = MOVED.filesOf("node1");
+        Map<String, byte[]> files = new StoredNodes(release, 3, true).filesOf("node1");
         for (StateFile<?> file : List.of(StateFile.TOPOLOGY, StateFile.VOTER, StateFile.INCARNATIONS)) {
             byte[] content = files.get(file.name());
             assertThat(savedAgain(file, content)).isEqualTo(text(content));
         }
+    }
+
+    /** A node of 0.7.0 refuses a peer that differs in one of these. */
+    @Test
+    void the_cluster_id_and_the_headers_that_identify_a_peer_are_those_of_the_release()
+            throws IOException, MalformedRecordException {
+        byte[] members =
+                new StoredNodes(Release.VERSION_0_7, 3, true).filesOf("node1").get("cluster.json");
+        assertThat(ClusterId.of(Topology.fromJson(members))).contains("01a2d5aa6426a561bb4c1ad65702");
+        assertThat(ClusterId.HEADER).isEqualTo("X-Kvorum-Cluster-Id");
+        assertThat(InternalHeaders.CONFLICTS).isEqualTo("X-Kvorum-Conflicts");
     }
 
     /** So a cluster at level 7 can go back. */

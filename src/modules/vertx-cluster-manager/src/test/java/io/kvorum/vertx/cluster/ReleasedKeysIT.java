@@ -18,15 +18,19 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members with the manager of 0.6.0 and with today's form one cluster. The fixture has the keys of one member, whose id is "ID". */
+/** Members with a released manager and with today's form one cluster. Each fixture has the keys of one member, whose id is "ID". */
 @Timeout(120)
 class ReleasedKeysIT {
-    private static final Path FIXTURE = Path.of("../../test/resources/released/c56ca48/vertx-cluster.json");
+    private static JsonObject fixture(String commit) throws IOException {
+        return new JsonObject(Files.readString(Path.of("../../test/resources/released", commit, "vertx-cluster.json")));
+    }
 
     @Test
-    void a_member_stores_the_keys_of_the_release() throws IOException {
-        JsonObject released = new JsonObject(Files.readString(FIXTURE));
+    void a_member_stores_the_keys_of_the_releases() throws IOException {
+        JsonObject released = fixture("c56ca48").mergeIn(fixture("26fd858"));
 
         JsonObject stored = keysOfAMember();
 
@@ -37,9 +41,10 @@ class ReleasedKeysIT {
     }
 
     /** A reader takes the members that it knows, so these values may gain some. */
-    @Test
-    void the_values_of_the_release_are_read_and_written_again_the_same() throws IOException {
-        JsonObject released = new JsonObject(Files.readString(FIXTURE));
+    @ParameterizedTest
+    @ValueSource(strings = {"c56ca48", "26fd858"})
+    void the_values_of_the_release_are_read_and_written_again_the_same(String commit) throws IOException {
+        JsonObject released = fixture(commit);
         Map<String, UnaryOperator<JsonObject>> codecs = Map.of(
                 "vertx/shop/members", json -> MemberList.fromJson(json).toJson(),
                 "vertx/shop/members/ID", json -> Heartbeat.fromJson(json).toJson(),
@@ -49,6 +54,14 @@ class ReleasedKeysIT {
             JsonObject value = new JsonObject(released.getString(key));
             assertThat(new JsonObject(codec.apply(value).encode()).getMap()).containsAllEntriesOf(value.getMap());
         });
+    }
+
+    @Test
+    void the_owner_of_a_lock_is_read_and_written_again_the_same() throws IOException {
+        JsonObject owner = new JsonObject(fixture("26fd858").getString("vertx/shop/locks/nightly"));
+
+        assertThat(new JsonObject(LockOwner.fromJson(owner).toJson().encode()).getMap())
+                .containsAllEntriesOf(owner.getMap());
     }
 
     private static JsonObject keysOfAMember() {
