@@ -2,6 +2,7 @@
 """Fails if a Java test is in no report of a whole run, because no step selects its tags, its name or its module.
 
 It reads the sources rather than asking JUnit, so it needs no build. Tests tagged `full` are required only with CI_DEPTH=full.
+Each guarantee of the README and of Concepts must also have a row in the table of src/test/README.md, whose tests run at every depth.
 """
 
 import os
@@ -55,6 +56,27 @@ def missing_tests(name: str, source: str, reported: dict[str, set[str]]) -> Iter
             yield f"{name}#{test['name']}"
 
 
+def section(page: str, heading: str) -> str:
+    return (ROOT / page).read_text(encoding="utf-8").split(f"\n## {heading}\n")[1].split("\n## ")[0]
+
+
+def unchecked_guarantees(reported: dict[str, set[str]]) -> Iterator[str]:
+    """A row quotes words of its guarantees, and names tests as `Class` or `Class.method`."""
+    table = section("src/test/README.md", "Guarantees and their tests")
+    rows = [line.split("|")[1:3] for line in table.splitlines() if line.startswith("|")][2:]
+    quotes = [quote for guarantee, _ in rows for quote in re.findall(r'"(.+?)"', guarantee)]
+    for page in ("README.md", "src/docs/start/concepts.md"):
+        for item in section(page, "Guarantees").split("\n- ")[1:]:
+            text = " ".join(item.split())
+            if not any(quote in text for quote in quotes):
+                yield f"No row quotes this guarantee of {page}: {text}"
+    ran = {(name.rpartition(".")[2], method) for name, methods in reported.items() for method in ("", *methods)}
+    for guarantee, cell in rows:
+        tests = re.findall(r"`(\w+)\.?(\w*)`", cell)
+        if not tests or not ran.issuperset(tests):
+            yield f"Not all tests of {guarantee.strip()} have run: {cell.strip()}"
+
+
 def main() -> None:
     reported = reported_methods()
     missing: list[str] = []
@@ -64,6 +86,8 @@ def main() -> None:
             missing += missing_tests(name, file.read_text(encoding="utf-8"), reported)
     if missing:
         sys.exit("\n".join([*missing, f"No step has run these {len(missing)} tests. Compare their names and tags with .ci/tests."]))
+    if unchecked := list(unchecked_guarantees(reported)):
+        sys.exit("\n".join([*unchecked, "Each guarantee needs a test in every run, and a row in the table of src/test/README.md."]))
     print(f"All {sum(map(len, reported.values()))} test methods of {len(reported)} classes have run.")
 
 
