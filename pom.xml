@@ -456,6 +456,8 @@
     <profile>
       <id>lint</id>
       <properties>
+        <!-- A pattern for the files that Error Prone skips. This one matches none. -->
+        <lint.skipped>^</lint.skipped>
         <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
       <build>
@@ -469,7 +471,7 @@
                   <arg>-Werror</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- What JMH generates for the benchmarks is not ours to mend. -->
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.*</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.*|${lint.skipped}</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
