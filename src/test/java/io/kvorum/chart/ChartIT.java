@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -74,14 +75,43 @@ class ChartIT {
 
     @Test
     void no_request_fails_while_a_secured_release_is_updated_scaled_and_rolled_back() throws IOException {
-        TestAuthority authority = new TestAuthority(directory.resolve("cert-manager"));
-        Path accounts = directory.resolve("accounts.json");
+        installAndUpdate("shop", release -> {
+            List<Pod> updated = release.kubelet().nodes();
+            scale(release, 4);
+            scale(release, 3);
+            release.complete(release.run("helm rollback kv --wait --wait-for-jobs"));
+            release.awaitHealthy(4);
+            assertThat(release.kubelet().nodes()).as("scaling restarts no pod").containsAll(updated);
+            backUpAndRestore(release, 4);
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void a_secured_release_also_outlasts_an_unfinished_scale_down_and_a_scale_to_zero() throws IOException {
+        installAndUpdate("mishaps", release -> {
+            List<Pod> updated = release.kubelet().nodes();
+            scale(release, 5);
+            rollBackUnfinishedScaleDown(release);
+            assertThat(release.kubelet().nodes()).as("scaling restarts no pod").containsAll(updated);
+            returnFromZeroWithFewer(release);
+
+            release.complete(release.run("helm rollback kv --wait --wait-for-jobs --force-conflicts"));
+            release.awaitHealthy(5);
+            backUpAndRestore(release, 5);
+        });
+    }
+
+    /** Installs a secured release, replaces its pods and takes the further steps, during which no request may fail. */
+    private static void installAndUpdate(String namespace, ThrowingConsumer<Release> furtherSteps) throws IOException {
+        TestAuthority authority = new TestAuthority(directory.resolve(namespace + "-cert-manager"));
+        Path accounts = directory.resolve(namespace + "-accounts.json");
         String token =
                 new TestAccounts(accounts).bearer("admin", null, Rights.ALL).substring("Bearer ".length());
         NodeApi trusting = NodeApi.onLoopback(0).overTls(authority.context(null));
         try (Release release = new Release(
                 plane,
-                directory.resolve("shop"),
+                directory.resolve(namespace),
                 List.of("a", "b", "c"),
                 endpoint -> new NodeApi(URI.create("https://" + endpoint), trusting.http(), token))) {
             Kubelet kubelet = release.kubelet();
@@ -101,17 +131,9 @@ class ChartIT {
 
             List<Pod> old = kubelet.nodes();
             scale(release, 3);
-            List<Pod> updated = kubelet.nodes();
-            assertThat(updated).doesNotContainAnyElementsOf(old);
+            assertThat(kubelet.nodes()).doesNotContainAnyElementsOf(old);
 
-            scale(release, 5);
-            rollBackUnfinishedScaleDown(release);
-            assertThat(kubelet.nodes()).as("scaling restarts no pod").containsAll(updated);
-            returnFromZeroWithFewer(release);
-
-            release.complete(release.run("helm rollback kv --wait --wait-for-jobs --force-conflicts"));
-            release.awaitHealthy(5);
-            backUpAndRestore(release);
+            furtherSteps.accept(release);
             kubelet.assertNothingFailedOrLost();
         }
     }
@@ -153,8 +175,8 @@ class ChartIT {
         scale(release, 3);
     }
 
-    private static void backUpAndRestore(Release release) throws IOException {
-        scale(release, 5, "--set=backup.enabled=true");
+    private static void backUpAndRestore(Release release, int replicas) throws IOException {
+        scale(release, replicas, "--set=backup.enabled=true");
         NodeApi node = release.kubelet().node(0);
         assertThat(node.put("order/1", "paid").status()).isEqualTo(200);
         release.run("kubectl create job backup --from=cronjob/kv-kvorum-backup").succeeded();

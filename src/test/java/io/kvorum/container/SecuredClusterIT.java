@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three containers with TLS and accounts, with the settings and the health check of deploy/compose.secure.yaml. */
 @Tag("long")
+@Tag("full")
 @NeedsPosix
 class SecuredClusterIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * until there are {@code -Dlinearizable.histories} histories, by default 500.
  */
 @Tag("long")
+@Tag("full")
 class LinearizableIT {
     private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("linearizable.seconds", 60));
     /** Only ends a run in which no histories come about. */

@@ -41,6 +41,7 @@ class NemesisIT {
     }
 
     @Test
+    @Tag("full")
     void siblings_keep_their_promises_whatever_goes_wrong() {
         run(1, ConflictPolicy.SIBLINGS, KILLS / 2);
     }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** One node of three is sick at a time. Each fault lasts until the application and its mirrors have made progress in spite of it. */
 @Tag("long")
+@Tag("full")
 class SickNodeIT {
     /** So long that on a busy machine no deadline decides. */
     private static final int TIMEOUT_MILLIS = 30_000;

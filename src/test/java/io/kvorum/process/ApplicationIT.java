@@ -38,6 +38,7 @@ class ApplicationIT {
 
     @Test
     @Tag("long")
+    @Tag("full")
     void an_application_embeds_the_node_that_was_installed_here() throws IOException, InterruptedException {
         installThisBuild();
 

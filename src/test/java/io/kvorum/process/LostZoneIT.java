@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes in three zones, a process for each zone, under the load of an application that was given one address. */
 @Tag("long")
+@Tag("full")
 @NeedsPosix
 @Tag("deploy")
 class LostZoneIT {
@@ -67,7 +68,6 @@ class LostZoneIT {
     }
 
     @Test
-    @Tag("full")
     void no_call_fails_while_a_zone_is_lost_and_replaced_and_the_cluster_grows_to_fifteen() throws Exception {
         loseZone(12, true);
     }

@@ -114,6 +114,7 @@ class RunbookIT {
     }
 
     @Test
+    @Tag("full")
     void all_volumes_go_back_to_snapshots_of_running_nodes() throws Exception {
         goBackToSnapshots("memory");
     }
@@ -125,6 +126,7 @@ class RunbookIT {
     }
 
     @Test
+    @Tag("full")
     void a_member_returns_after_two_weeks() throws Exception {
         install(SHORT_DAYS);
         kv(2).close();

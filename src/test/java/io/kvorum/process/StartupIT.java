@@ -103,7 +103,12 @@ class StartupIT {
             // That one is about a machine with much else to do.
             assertThat(first.process().output().lines().filter(line -> !line.contains("BlockedThreadChecker")))
                     .noneMatch(line -> line.contains(" WARN "))
-                    .anyMatch(line -> line.endsWith("The data directory is " + directory.resolve("kv-data/node1")));
+                    // The path may lead through a link, as /var does on macOS.
+                    .anyMatch(line -> line.contains("The data directory is " + directory.getRoot())
+                            && line.endsWith(directory
+                                    .getFileName()
+                                    .resolve("kv-data/node1")
+                                    .toString()));
         }
     }
 

@@ -54,6 +54,7 @@ class MixedClusterIT {
 
     @ParameterizedTest
     @MethodSource(Release.GIVEN)
+    @Tag("full")
     void a_node_that_was_away_gets_from_either_build_what_it_missed_and_goes_on_as_either(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
@@ -126,6 +127,7 @@ class MixedClusterIT {
 
     @ParameterizedTest
     @MethodSource(Release.GIVEN)
+    @Tag("full")
     void a_new_node_that_names_released_ones_as_its_peers_becomes_a_member_of_their_cluster(Release release) {
         Path released = release.jar();
         SampleKeys keys = release.keys();
