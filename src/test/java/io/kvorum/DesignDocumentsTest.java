@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.BusMessage;
 import io.kvorum.protocol.PeerCalls;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ class DesignDocumentsTest {
                 .toList();
         List<String> folders = walk(MAIN).stream()
                 .filter(path -> Files.isDirectory(path) && !path.equals(MAIN))
-                .map(folder -> MAIN.relativize(folder).toString())
+                .map(folder -> MAIN.relativize(folder).toString().replace(File.separatorChar, '/'))
                 .toList();
         assertThat(listed)
                 .isSubsetOf(folders)

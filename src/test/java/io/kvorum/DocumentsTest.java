@@ -152,11 +152,10 @@ class DocumentsTest {
     @MethodSource("pages")
     void every_link_within_the_repository_leads_somewhere(Path page) {
         List<String> dead = new ArrayList<>();
-        targets(page).forEach(target -> {
+        targets(page).filter(target -> !target.startsWith("https://")).forEach(target -> {
             String[] parts = target.split("#", 2);
             Path to = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-            boolean isThere = target.startsWith("https://")
-                    || (Files.exists(to) && (parts.length == 1 || anchors(to).contains(parts[1])));
+            boolean isThere = Files.exists(to) && (parts.length == 1 || anchors(to).contains(parts[1]));
             if (!isThere) {
                 dead.add(target);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ class ClientDocumentationTest {
                         null,
                         arguments.subList(0, 5),
                         null,
-                        compiler.getStandardFileManager(null, null, null)
+                        compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)
                                 .getJavaFileObjectsFromStrings(arguments.subList(5, arguments.size())))
                 .call();
         assertThat(compiled).as(complaints.toString()).isTrue();

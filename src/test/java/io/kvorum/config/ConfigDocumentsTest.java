@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ class ConfigDocumentsTest {
 
     @Test
     void schema_is_in_step_with_the_table() {
-        String expected = ConfigDocuments.schema().encodePrettily() + "\n";
+        String expected = ConfigDocuments.schema().encodePrettily().replace(System.lineSeparator(), "\n") + "\n";
         ConfigDocuments.rewriteIfAsked(ConfigDocuments.SCHEMA, expected);
         assertThat(ConfigDocuments.read(ConfigDocuments.SCHEMA)).as(HOW).isEqualTo(expected);
     }
@@ -52,7 +53,7 @@ class ConfigDocumentsTest {
         ConfigException failure = catchThrowableOfType(
                 ConfigException.class,
                 () -> ConfigLoader.load(Optional.of(Path.of("conf/node1.json")), environment, flags));
-        String shown = failure.errors().stream().map(ConfigError::toString).collect(Collectors.joining("\n"));
+        String shown = failure.errors().stream().map(ConfigError::toString).collect(Collectors.joining("\n")).replace(File.separatorChar, '/');
         assertThat(ConfigDocuments.read(ConfigDocuments.REFERENCE)).contains("```\n" + shown + "\n```");
     }
 

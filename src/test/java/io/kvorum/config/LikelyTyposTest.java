@@ -3,6 +3,7 @@ package io.kvorum.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,20 +44,31 @@ class LikelyTyposTest {
                 "D:\backup",
                 "/data\r",
                 "/data ",
-                "\"/data\"",
-                "$HOME/data",
-                "/data/$(POD)",
-                "%APPDATA%/kv"
+                "\"/data\""
             })
-    void a_path_that_was_probably_misread_gets_a_warning(String path) {
+    @NeedsPosix
+    void a_path_with_stray_characters_gets_a_warning(String path) {
         assertThat(warnings("node", "dataDir", path)).singleElement().asString().startsWith("node.dataDir ");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cache:", "/my data/", "C:\\temp\\new", "page?id=", "{user}:", "caf%C3%A9", "Outer$Inner"})
+    @ValueSource(strings = {"$HOME/data", "/data/$(POD)", "%APPDATA%/kv"})
+    void a_path_with_an_unexpanded_variable_gets_a_warning(String path) {
+        assertThat(warnings("node", "dataDir", path)).singleElement().asString().startsWith("node.dataDir ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/my data/", "C:\\temp\\new", "caf%C3%A9", "Outer$Inner"})
     void ordinary_text_gets_none(String text) {
         assertThat(warnings("node", "dataDir", text)).isEmpty();
         assertThat(warnings("storage", "quotas", JsonObject.of(text, "1MiB"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cache:", "page?id=", "{user}:"})
+    @NeedsPosix
+    void ordinary_text_that_windows_forbids_in_a_path_gets_none(String text) {
+        ordinary_text_gets_none(text);
     }
 
     @Test

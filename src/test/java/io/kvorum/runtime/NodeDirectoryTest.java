@@ -2,6 +2,7 @@ package io.kvorum.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.NeedsPosix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,14 +31,16 @@ class NodeDirectoryTest {
 
     @Test
     void data_that_were_stored_under_a_tilde_before_are_found_again() throws IOException {
+        Path home = dir.resolve("home");
         Files.createDirectories(dir.resolve("~/kv/node1"));
-        assertThat(NodeDirectory.find("~/kv", "node1", dir, Path.of("/home/me")))
+        assertThat(NodeDirectory.find("~/kv", "node1", dir, home))
                 .isEqualTo(Path.of("~/kv/node1"));
-        assertThat(NodeDirectory.find("~/db", "node1", dir, Path.of("/home/me")))
-                .isEqualTo(Path.of("/home/me/db/node1"));
+        assertThat(NodeDirectory.find("~/db", "node1", dir, home))
+                .isEqualTo(home.resolve("db/node1"));
     }
 
     @Test
+    @NeedsPosix
     void without_a_home_directory_a_tilde_is_a_name() {
         assertThat(NodeDirectory.find("~/kv", "node1", dir, Path.of("?"))).isEqualTo(Path.of("~/kv/node1"));
     }
