@@ -74,7 +74,7 @@ class KvorumNodeIT {
         put(first, "/kv/greeting");
         assertThatIllegalStateException()
                 .isThrownBy(builder::start)
-                .withMessageContainingAll("node1 did not start", directory.toString());
+                .withMessageContainingAll("node1 did not start", directory.toRealPath().toString());
 
         Thread.currentThread().interrupt();
         first.close();
