@@ -155,7 +155,8 @@ class DocumentsTest {
         targets(page).filter(target -> !target.startsWith("https://")).forEach(target -> {
             String[] parts = target.split("#", 2);
             Path to = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-            boolean isThere = Files.exists(to) && (parts.length == 1 || anchors(to).contains(parts[1]));
+            boolean isThere =
+                    Files.exists(to) && (parts.length == 1 || anchors(to).contains(parts[1]));
             if (!isThere) {
                 dead.add(target);
             }

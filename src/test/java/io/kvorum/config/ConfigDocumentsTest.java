@@ -53,7 +53,10 @@ class ConfigDocumentsTest {
         ConfigException failure = catchThrowableOfType(
                 ConfigException.class,
                 () -> ConfigLoader.load(Optional.of(Path.of("conf/node1.json")), environment, flags));
-        String shown = failure.errors().stream().map(ConfigError::toString).collect(Collectors.joining("\n")).replace(File.separatorChar, '/');
+        String shown = failure.errors().stream()
+                .map(ConfigError::toString)
+                .collect(Collectors.joining("\n"))
+                .replace(File.separatorChar, '/');
         assertThat(ConfigDocuments.read(ConfigDocuments.REFERENCE)).contains("```\n" + shown + "\n```");
     }
 

@@ -38,14 +38,7 @@ class LikelyTyposTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "C:\temp\new",
-                "D:\backup",
-                "/data\r",
-                "/data ",
-                "\"/data\""
-            })
+    @ValueSource(strings = {"C:\temp\new", "D:\backup", "/data\r", "/data ", "\"/data\""})
     @NeedsPosix
     void a_path_with_stray_characters_gets_a_warning(String path) {
         assertThat(warnings("node", "dataDir", path)).singleElement().asString().startsWith("node.dataDir ");

@@ -56,8 +56,8 @@ class RecipesDocumentationTest {
 
     @BeforeAll
     static void start() throws IOException {
-        List<String> arguments =
-                new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-classpath", System.getProperty("java.class.path")));
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "-encoding", "UTF-8", "-classpath", System.getProperty("java.class.path")));
         List<String> names = new ArrayList<>();
         Matcher example =
                 EXAMPLE.matcher(plainJavaSection() + Files.readString(Path.of("src/docs/develop/vertx-recipes.md")));

@@ -33,10 +33,8 @@ class NodeDirectoryTest {
     void data_that_were_stored_under_a_tilde_before_are_found_again() throws IOException {
         Path home = dir.resolve("home");
         Files.createDirectories(dir.resolve("~/kv/node1"));
-        assertThat(NodeDirectory.find("~/kv", "node1", dir, home))
-                .isEqualTo(Path.of("~/kv/node1"));
-        assertThat(NodeDirectory.find("~/db", "node1", dir, home))
-                .isEqualTo(home.resolve("db/node1"));
+        assertThat(NodeDirectory.find("~/kv", "node1", dir, home)).isEqualTo(Path.of("~/kv/node1"));
+        assertThat(NodeDirectory.find("~/db", "node1", dir, home)).isEqualTo(home.resolve("db/node1"));
     }
 
     @Test

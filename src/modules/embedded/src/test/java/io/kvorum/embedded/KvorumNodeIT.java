@@ -74,7 +74,8 @@ class KvorumNodeIT {
         put(first, "/kv/greeting");
         assertThatIllegalStateException()
                 .isThrownBy(builder::start)
-                .withMessageContainingAll("node1 did not start", directory.toRealPath().toString());
+                .withMessageContainingAll(
+                        "node1 did not start", directory.toRealPath().toString());
 
         Thread.currentThread().interrupt();
         first.close();
