@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.port.Disk;
 import io.kvorum.port.Disk.DiskFile;
+import io.kvorum.port.Disk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What every {@link Disk} does. */
 public abstract class DiskContract {
@@ -105,6 +107,7 @@ public abstract class DiskContract {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot replace an open file")
     void a_file_that_is_replaced_while_it_is_open_has_nothing_to_do_with_the_one_in_its_place() throws IOException {
         Disk disk = disk();
         write(disk, "a", 0, "new");

@@ -21,10 +21,11 @@ public final class SystemMessages {
                 .getMessage();
     }
 
-    /** In English "Connection refused". */
+    /** In English "Connection refused". Leaves out the system call, which Java appends on Windows. */
     public static String connectionRefused() {
         return catchThrowableOfType(ConnectException.class, () -> new Socket(LOOPBACK, FreePorts.row(1)).close())
-                .getMessage();
+                .getMessage()
+                .replace(": connect", "");
     }
 
     private static void listenTwice() throws IOException {
