@@ -29,6 +29,12 @@ public abstract class CliTest {
         vertx = provided;
     }
 
+    /** As {@link Main#main} does. On Windows, picocli takes any stream for a terminal if {@code TERM} is set. */
+    @BeforeAll
+    static void turnColoursOff() {
+        System.setProperty("picocli.ansi", "false");
+    }
+
     @BeforeEach
     void startNode() {
         node = FakeHttpNode.start(vertx);

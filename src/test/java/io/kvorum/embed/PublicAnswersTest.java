@@ -20,6 +20,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +118,7 @@ class PublicAnswersTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no file descriptors to count")
     void every_series_of_the_release_is_among_the_metrics() {
         assertThat(Http.put(url("/kv/c"), "one").status()).isEqualTo(200);
         PublicList.mustBeAmong(Answers.series(Http.get(url("/metrics")).body()), "metrics");

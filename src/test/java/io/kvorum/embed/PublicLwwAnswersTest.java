@@ -55,6 +55,8 @@ class PublicLwwAnswersTest {
                         Http.get(nodes.url("node1", "/cluster/status")).body().contains("\"quota/\""));
         Awaitility.await()
                 .until(() -> Http.get(nodes.url("node1", "/health/live")).header("X-Kvorum-Cluster-Id") != null);
+        Awaitility.await()
+                .until(() -> Http.get(nodes.url("node1", "/health/serving")).status() == 200);
     }
 
     @AfterAll
