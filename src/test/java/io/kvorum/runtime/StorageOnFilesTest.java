@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store on a real directory, a real thread and a real loop. */
@@ -116,6 +118,7 @@ class StorageOnFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot delete the files of the abandoned engines")
     void what_was_written_is_there_after_a_clean_restart_and_after_one_that_was_not() throws IOException {
         String actor;
         try (FileDisk disk = FileDisk.open(directory)) {
