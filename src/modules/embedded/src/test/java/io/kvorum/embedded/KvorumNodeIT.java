@@ -38,6 +38,8 @@ class KvorumNodeIT {
         await().atMost(PATIENCE).pollInSameThread().untilAsserted(() -> assertThat(
                         Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> !thread.getName().matches(OF_THE_JDK))
+                // On Windows, the JDK watches the DNS settings in a thread without a name.
+                .filteredOn(thread -> !thread.getClass().getName().startsWith("sun.net.dns."))
                 .isSubsetOf(threadsBefore));
         assertThat(System.getProperties().keySet())
                 .filteredOn(name -> !name.equals("user.timezone"))
