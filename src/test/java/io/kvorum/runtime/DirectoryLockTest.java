@@ -49,7 +49,7 @@ class DirectoryLockTest {
         try (FileChannel file = FileChannel.open(directory.resolve(FileDisk.LOCK), CREATE, WRITE)) {
             assertThat(file.tryLock()).isNotNull();
             assertThat(nodeGetsDirectory()).isFalse();
-            assertThat(new String(node.getErrorStream().readAllBytes(), UTF_8)).contains("in use by another process");
+            assertThat(node.errorReader(UTF_8).lines()).anyMatch(line -> line.contains("in use by another process"));
         }
     }
 }
