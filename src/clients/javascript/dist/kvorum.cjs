@@ -4207,6 +4207,47 @@ function readOptional(path) {
 var import_node_http = __toESM(require("node:http"), 1);
 var import_node_https = __toESM(require("node:https"), 1);
 var import_node_url = require("node:url");
+
+// src/node/addresses.js
+var import_node_dns = __toESM(require("node:dns"), 1);
+var MAX_FAILED = 64;
+var AddressOrder = class {
+  /** @type {string[]} each as "address port", the most recent failure last */
+  #failed = [];
+  /**
+   * @param {unknown} port
+   * @returns {import('node:net').LookupFunction | undefined} undefined for the system's order
+   */
+  lookup(port) {
+    if (this.#failed.length === 0) return void 0;
+    const rank = (address) => this.#failed.indexOf(`${address} ${port}`);
+    return (hostname, options, callback) => import_node_dns.default.lookup(hostname, options, (error, found, family) => {
+      if (Array.isArray(found)) found.sort((a, b) => rank(a.address) - rank(b.address));
+      callback(error, found, family);
+    });
+  }
+  /**
+   * @param {import('node:http').ClientRequest} request the first one on its connection
+   * @param {unknown} port
+   */
+  observe(request, port) {
+    request.once(
+      "socket",
+      (socket) => socket.once("connect", () => {
+        const target = `${socket.remoteAddress} ${port}`;
+        const others = () => this.#failed.filter((each) => each !== target);
+        const demote = () => this.#failed = [...others(), target].slice(-MAX_FAILED);
+        request.once("error", demote);
+        request.once("response", () => {
+          request.off("error", demote);
+          this.#failed = others();
+        });
+      })
+    );
+  }
+};
+
+// src/node/transport.js
 var IDLE_TIMEOUT = 4e3;
 var TLS_IDLE_TIMEOUT = 2e4;
 var MAX_BUFFERED_CHUNKS = 16;
@@ -4214,6 +4255,7 @@ var NodeTransport = class {
   mayResend = !isNode();
   #httpAgent = new import_node_http.default.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
   #httpsAgent;
+  #addresses = new AddressOrder();
   /** Most requests go to the URL of the one before, which is then not parsed again. */
   #lastUrl = "";
   /** @type {http.RequestOptions} */
@@ -4235,7 +4277,9 @@ var NodeTransport = class {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === "https:" ? import_node_https.default : import_node_http.default;
     const agent = protocol === "https:" ? this.#httpsAgent : this.#httpAgent;
-    const request = client.request({ hostname, port, path, method, headers, agent });
+    const lookup = this.#addresses.lookup(port);
+    const request = client.request({ hostname, port, path, method, headers, agent, lookup });
+    if (!request.reusedSocket) this.#addresses.observe(request, port);
     const response = new Promise((resolve2, reject) => {
       request.on("response", (message) => resolve2(new NodeResponse(message)));
       request.on("error", reject);

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns';
 import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { connect, MockNode } from './support.js';
+import { connect, mock, MockNode } from './support.js';
 
 const IPV4 = { address: '127.0.0.1', family: 4 };
 const IPV6 = { address: '::1', family: 6 };
@@ -22,3 +23,16 @@ for (const addresses of [[IPV4, IPV6], [IPV6, IPV4], [IPV6]]) {
     });
   }
 }
+
+test('an address that accepts and hangs up is left', async (t) => {
+  const port = Number((await mock(t)).url.split(':')[1]);
+  const forwarder = createServer((socket) => socket.once('data', () => socket.destroy()));
+  await once(forwarder.listen(port, IPV6.address), 'listening');
+  t.after(() => forwarder.close());
+  t.mock.method(dns, 'lookup', (/** @type {any[]} */ ...args) => process.nextTick(args.at(-1), null, [IPV6, IPV4]));
+  const kv = connect(t, `kv.test:${port}`);
+
+  await assert.rejects(kv.add('k'), { code: 'unavailable' });
+
+  assert.equal(await kv.add('k'), 1);
+});

@@ -21,6 +21,7 @@ _MIN_RESPONSE_TIME = 0.2
 _FIRST_BACKOFF = 0.5
 _LONGEST_BACKOFF = 30
 _BACKOFF_RESET = 5
+_MAX_FAILED_ADDRESSES = 64
 
 
 class Health(IntEnum):
@@ -53,6 +54,12 @@ class Endpoint:
         self._avoided_until = -math.inf
         self._backoff = _FIRST_BACKOFF
         self._average_latency = 0.0
+        # The host's IP addresses that gave no response, the most recent failure last.
+        self.failed_addresses: list[str] = []
+
+    def try_last(self, address: str) -> None:
+        others = [each for each in self.failed_addresses if each != address]
+        self.failed_addresses = [*others, address][-_MAX_FAILED_ADDRESSES:]
 
     def health(self) -> Health:
         if self.is_unresponsive:

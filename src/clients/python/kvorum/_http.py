@@ -33,6 +33,8 @@ class Exchange:
         self._on_head = on_head
         self._build_body = build_body
         self._parser: httptools.HttpResponseParser | None = None
+        # The IP address of a connection that was opened for this exchange.
+        self._address: str | None = None
 
         self.is_sent = False
         self.sent_at = 0.0
@@ -50,6 +52,12 @@ class Exchange:
     @property
     def has_ended(self) -> bool:
         return self.is_complete or self.error is not None
+
+    def try_address(self, address: str) -> None:
+        """Notes an attempt to connect, which follows the failure of any earlier one."""
+        if self._address:
+            self.endpoint.try_last(self._address)
+        self._address = address
 
     def serialize(self) -> bytes:
         """The request, which counts as sent from now on."""
@@ -105,7 +113,9 @@ class Exchange:
             self.error = reason
 
     def close(self) -> None:
-        """Breaks the reference cycles, so that large bodies are freed at once."""
+        if self._address and not self.status:
+            self.endpoint.try_last(self._address)
+        # Breaks the reference cycles, so that large bodies are freed at once.
         self._parser = None
         self._build_body = None
 

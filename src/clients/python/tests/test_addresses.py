@@ -2,13 +2,15 @@
 
 import asyncio
 import socket
+import threading
 from collections.abc import Iterator
+from socketserver import BaseRequestHandler, TCPServer
 from typing import Any
 
 import pytest
-from conftest import LONG, MockNode
+from conftest import LONG, Mock, MockNode
 
-from kvorum import AsyncKvorum, Kvorum
+from kvorum import AsyncKvorum, Kvorum, UnavailableError
 
 
 class Ipv6Node(MockNode):
@@ -30,16 +32,43 @@ def node(request: pytest.FixtureRequest) -> Iterator[MockNode]:
 def test_a_node_is_found_whichever_address_refuses(
     node: MockNode, addresses: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    assert_found(node, addresses, monkeypatch)
+
+
+def test_an_address_that_accepts_and_hangs_up_is_left(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    class Forwarder(TCPServer):
+        address_family = socket.AF_INET6
+
+    node = mock()
+    with Forwarder(("::1", node.server_port), BaseRequestHandler) as forwarder:
+        threading.Thread(target=forwarder.serve_forever, args=[0.01], daemon=True).start()
+        try:
+            assert_found(node, ["::1", "127.0.0.1"], monkeypatch, fails_first=True)
+        finally:
+            forwarder.shutdown()
+
+
+def assert_found(
+    node: MockNode, addresses: list[str], monkeypatch: pytest.MonkeyPatch, fails_first: bool = False
+) -> None:
     def look_up(host: bytes, port: int, **options: Any) -> list[Any]:
         return [getaddrinfo(address, port, **options)[0] for address in addresses]
 
     async def add() -> int:
         async with AsyncKvorum(endpoint, timeout=LONG) as kv:
+            if fails_first:
+                with pytest.raises(UnavailableError):
+                    await kv.add("k")
             return await kv.add("k")
 
     getaddrinfo, endpoint = socket.getaddrinfo, f"kv.test:{node.server_port}"
     monkeypatch.setattr(socket, "getaddrinfo", look_up)
 
     with Kvorum(endpoint, timeout=LONG) as kv:
+        if fails_first:
+            with pytest.raises(UnavailableError):
+                kv.add("k")
         assert kv.add("k") == 1
     assert asyncio.run(add()) == 1

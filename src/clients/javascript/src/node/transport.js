@@ -4,6 +4,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { isNode } from '../transport.js';
+import { AddressOrder } from './addresses.js';
 
 /** @import { HttpRequest, PendingRequest } from '../transport.js' */
 
@@ -17,6 +18,7 @@ export class NodeTransport {
   mayResend = !isNode();
   #httpAgent = new http.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
   #httpsAgent;
+  #addresses = new AddressOrder();
   /** Most requests go to the URL of the one before, which is then not parsed again. */
   #lastUrl = '';
   /** @type {http.RequestOptions} */
@@ -40,7 +42,9 @@ export class NodeTransport {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === 'https:' ? https : http;
     const agent = protocol === 'https:' ? this.#httpsAgent : this.#httpAgent;
-    const request = client.request({ hostname, port, path, method, headers, agent });
+    const lookup = this.#addresses.lookup(port);
+    const request = client.request({ hostname, port, path, method, headers, agent, lookup });
+    if (!request.reusedSocket) this.#addresses.observe(request, port);
     const response = new Promise((resolve, reject) => {
       request.on('response', (message) => resolve(new NodeResponse(message)));
       request.on('error', reject);

@@ -10,7 +10,6 @@ from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from typing import Any, TypeVar, cast
 
-from .._endpoints import Endpoint
 from .._http import Exchange
 from .._runtime import Network, Work
 from .._settings import Settings
@@ -115,28 +114,30 @@ class _Connection(asyncio.Protocol):
 
     async def _connect(self, exchange: Exchange) -> None:
         try:
-            await self._try_each_address(exchange.endpoint)
+            await self._try_each_address(exchange)
         except OSError as error:
             if self._exchange:
                 exchange.fail(error)
             self.wake()
 
-    async def _try_each_address(self, endpoint: Endpoint) -> None:
-        lookup = asyncio.wrap_future(resolve(endpoint))
+    async def _try_each_address(self, exchange: Exchange) -> None:
+        lookup = asyncio.wrap_future(resolve(exchange.endpoint))
         *others, last = addresses = await _wait_for(lookup, self._settings.connect_timeout)
         timeout = self._settings.connect_timeout / len(addresses)
         for address in others:
             try:
-                await self._connect_to(endpoint, address, timeout)
+                await self._connect_to(exchange, address, timeout)
                 return
             except OSError as error:
                 # The next address's refusal would hide what is wrong with the certificate.
                 if isinstance(error, ssl.SSLError):
                     raise
-        await self._connect_to(endpoint, last, timeout)
+        await self._connect_to(exchange, last, timeout)
 
-    async def _connect_to(self, endpoint: Endpoint, address: Address, timeout: float) -> None:
+    async def _connect_to(self, exchange: Exchange, address: Address, timeout: float) -> None:
         _, (host, port, *_) = address
+        exchange.try_address(host)
+        endpoint = exchange.endpoint
         tls: dict[str, Any] = {}
         if endpoint.uses_tls:
             tls = {"ssl": self._settings.ssl_context, "server_hostname": endpoint.host}

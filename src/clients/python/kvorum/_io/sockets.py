@@ -86,7 +86,7 @@ class _Connection:
     def _run(self, exchange: Exchange) -> _Steps:
         try:
             if not self.socket:
-                yield from self._connect(exchange.endpoint)
+                yield from self._connect(exchange)
                 if exchange.endpoint.uses_tls:
                     yield from self._handshake(exchange.endpoint)
             request = exchange.serialize()
@@ -101,9 +101,9 @@ class _Connection:
                 raise
             exchange.fail(error)
 
-    def _connect(self, endpoint: Endpoint) -> _Steps:
+    def _connect(self, exchange: Exchange) -> _Steps:
         deadline = now() + self._settings.connect_timeout
-        lookup = resolve(endpoint)
+        lookup = resolve(exchange.endpoint)
         while not lookup.done():
             if now() > deadline:
                 raise ConnectionError("the name lookup timed out")
@@ -112,14 +112,15 @@ class _Connection:
         timeout = self._settings.connect_timeout / len(addresses)
         for address in others:
             try:
-                yield from self._connect_to(address, timeout)
+                yield from self._connect_to(exchange, address, timeout)
                 return
             except OSError:
                 self.close()
-        yield from self._connect_to(last, timeout)
+        yield from self._connect_to(exchange, last, timeout)
 
-    def _connect_to(self, address: Address, timeout: float) -> _Steps:
+    def _connect_to(self, exchange: Exchange, address: Address, timeout: float) -> _Steps:
         family, target = address
+        exchange.try_address(target[0])
         self.socket = socket.socket(family, socket.SOCK_STREAM)
         self.socket.setblocking(False)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -53,6 +53,8 @@ def call_in_thread(function: Callable[[], T], *, name: str) -> Future[T]:
 def resolve(endpoint: Endpoint) -> Future[list[Address]]:
     def look_up() -> list[Address]:
         found = socket.getaddrinfo(endpoint.host.encode(), endpoint.port, type=socket.SOCK_STREAM)
+        ranks = {address: rank for rank, address in enumerate(endpoint.failed_addresses)}
+        found = sorted(found, key=lambda each: ranks.get(str(each[-1][0]), -1))
         return [(family, address) for family, _, _, _, address in found]
 
     try:

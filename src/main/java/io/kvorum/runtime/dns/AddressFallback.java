@@ -118,23 +118,27 @@ public final class AddressFallback {
         }
 
         /**
-         * A refusal at one address must not hide a bad certificate or a timeout at another. Among refusals, that of IPv4
+         * A failure at one address must not hide a more telling one at another. Among equals, that of IPv4
          * counts, because IPv6 may be turned off on this machine.
          */
         private void remember(String address, Throwable thrown) {
             Throwable failure = thrown instanceof UnsupportedAddressTypeException
                     ? new ConnectException("its address is " + address + ", but this JVM has no IPv6")
                     : thrown;
-            if (reported == null || (isRefusal(reported) && (!isRefusal(failure) || reportedAt.startsWith("[")))) {
+            if (reported == null
+                    || rank(failure) > rank(reported)
+                    || (rank(failure) == rank(reported) && reportedAt.startsWith("["))) {
                 reported = failure;
                 reportedAt = address;
             }
         }
 
-        private boolean isRefusal(Throwable failure) {
-            return failure instanceof SocketException
-                    && !(failure instanceof ConnectTimeoutException)
-                    && !isHandshakeFailure.test(failure);
+        /** A refusal says least, a timeout more, and anything else, such as a bad certificate, most. */
+        private int rank(Throwable failure) {
+            if (failure instanceof TimeoutException || failure instanceof ConnectTimeoutException) {
+                return 1;
+            }
+            return failure instanceof SocketException && !isHandshakeFailure.test(failure) ? 0 : 2;
         }
 
         private long millisLeft() {

@@ -90,6 +90,9 @@ class AddressFallbackTest {
     void the_most_telling_failure_is_reported_in_either_order(String first, String second) {
         addresses = List.of(first, second);
 
+        assertThat(connect(80, Map.of(IPV4, new TimeoutException(), IPV6, badCertificate))
+                        .cause())
+                .isSameAs(badCertificate);
         assertThat(connect(80, Map.of(IPV4, badCertificate, IPV6, refused)).cause())
                 .isSameAs(badCertificate);
         assertThat(connect(80, Map.of(IPV4, refused, IPV6, badCertificate)).cause())

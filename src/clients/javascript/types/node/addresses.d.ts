@@ -1,0 +1,14 @@
+/** Has new connections try those addresses last at which a request got no response. */
+export class AddressOrder {
+    /**
+     * @param {unknown} port
+     * @returns {import('node:net').LookupFunction | undefined} undefined for the system's order
+     */
+    lookup(port: unknown): import("node:net").LookupFunction | undefined;
+    /**
+     * @param {import('node:http').ClientRequest} request the first one on its connection
+     * @param {unknown} port
+     */
+    observe(request: import("node:http").ClientRequest, port: unknown): void;
+    #private;
+}
