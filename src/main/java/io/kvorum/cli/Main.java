@@ -82,6 +82,8 @@ public final class Main {
             CompilerDirectives.addIfUseful();
             // A node asks the system for names. The resolver of Vert.x would only log a warning on macOS.
             System.setProperty("vertx.disableDnsResolver", "true");
+            // Netty wants a hardware address only for the ids of its channels, and warns on a machine that is offline.
+            System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:00");
         } else if (args.length > 0) {
             startLightly();
             // A command uses the JDK's sockets, but Vert.x would unpack and load the native transports anyway.
