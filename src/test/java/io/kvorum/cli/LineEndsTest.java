@@ -23,6 +23,7 @@ class LineEndsTest extends CliTest {
         node.store("b", "three");
         Process process = new ProcessBuilder(Java.shortLived(
                         "-Dline.separator=\r\n",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Printer.class.getName(),

@@ -119,7 +119,8 @@ class JvmOptionsTest {
                         "server",
                         "--check-config")
                 .redirectErrorStream(true);
-        check.environment().clear();
+        // Without the locale, the JVM could not read a class path with other letters than ASCII.
+        check.environment().keySet().retainAll(List.of("LANG", "LC_ALL", "LC_CTYPE"));
         check.environment().put("JDK_JAVA_OPTIONS", "-XX:MaxRAMPercentage=30 -XX:MaxRam=1g -Xss1m");
 
         String output = new String(check.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);

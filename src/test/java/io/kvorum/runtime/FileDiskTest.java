@@ -114,7 +114,7 @@ class FileDiskTest extends DiskContract {
     @Test
     @NeedsPosix
     void without_a_descriptor_no_file_is_created_and_the_directory_is_synced_all_the_same() throws Exception {
-        assertThat(greedy("C")).endsWith("synced without it");
+        assertThat(greedy("C.UTF-8")).endsWith("synced without it");
     }
 
     @Test
@@ -144,7 +144,9 @@ class FileDiskTest extends DiskContract {
                         Greedy.class.getName(),
                         temporary.resolve("files").toString())
                 .redirectErrorStream(true);
-        greedy.environment().put("LOCPATH", temporary.toString());
+        if (Files.exists(temporary.resolve(locale))) {
+            greedy.environment().put("LOCPATH", temporary.toString());
+        }
         greedy.environment().put("LC_ALL", locale);
         return new String(greedy.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
