@@ -78,11 +78,10 @@ class ChartIT {
         installAndUpdate("shop", release -> {
             List<Pod> updated = release.kubelet().nodes();
             scale(release, 4);
-            scale(release, 3);
-            release.complete(release.run("helm rollback kv --wait --wait-for-jobs"));
-            release.awaitHealthy(4);
+            rollBackUnfinishedScaleDown(release, 4);
+            scale(release, 3, "--set=backup.enabled=true");
             assertThat(release.kubelet().nodes()).as("scaling restarts no pod").containsAll(updated);
-            backUpAndRestore(release, 4);
+            backUpAndRestore(release);
         });
     }
 
@@ -92,13 +91,14 @@ class ChartIT {
         installAndUpdate("mishaps", release -> {
             List<Pod> updated = release.kubelet().nodes();
             scale(release, 5);
-            rollBackUnfinishedScaleDown(release);
+            rollBackUnfinishedScaleDown(release, 5);
             assertThat(release.kubelet().nodes()).as("scaling restarts no pod").containsAll(updated);
             returnFromZeroWithFewer(release);
 
             release.complete(release.run("helm rollback kv --wait --wait-for-jobs --force-conflicts"));
             release.awaitHealthy(5);
-            backUpAndRestore(release, 5);
+            scale(release, 5, "--set=backup.enabled=true");
+            backUpAndRestore(release);
         });
     }
 
@@ -143,7 +143,7 @@ class ChartIT {
         release.awaitHealthy(replicas);
     }
 
-    private static void rollBackUnfinishedScaleDown(Release release) throws IOException {
+    private static void rollBackUnfinishedScaleDown(Release release, int replicas) throws IOException {
         String hook = Release.NAME + "-scale-down";
         // The hook's pod starts only after Helm has given up. On a busy machine Helm may give up before it has created
         // the hook.
@@ -156,7 +156,7 @@ class ChartIT {
                 .isEqualTo(3);
 
         release.complete(release.run("helm rollback kv 3 --wait --wait-for-jobs"));
-        release.awaitHealthy(5);
+        release.awaitHealthy(replicas);
     }
 
     private static void returnFromZeroWithFewer(Release release) throws IOException {
@@ -175,8 +175,7 @@ class ChartIT {
         scale(release, 3);
     }
 
-    private static void backUpAndRestore(Release release, int replicas) throws IOException {
-        scale(release, replicas, "--set=backup.enabled=true");
+    private static void backUpAndRestore(Release release) throws IOException {
         NodeApi node = release.kubelet().node(0);
         assertThat(node.put("order/1", "paid").status()).isEqualTo(200);
         release.run("kubectl create job backup --from=cronjob/kv-kvorum-backup").succeeded();
@@ -234,6 +233,10 @@ class ChartIT {
             release.run("kubectl delete statefulset kv-kvorum --cascade=orphan").succeeded();
             release.run(upgrade).succeeded();
             assertThat(release.get("", "pods/kv-kvorum-0").at("/metadata/uid")).isEqualTo(uid);
+
+            release.run("kubectl scale statefulset kv-kvorum --replicas=0").succeeded();
+            assertThat(release.run(upgrade, "--set=replicas=3").failed()).contains("Upgrade with replicas=5 first");
+            release.run(upgrade, "--force-conflicts").succeeded();
 
             release.run("helm uninstall kv").succeeded();
             assertThat(release.run("helm install kv deploy/chart").failed()).contains("Install with replicas=5 first");

@@ -47,6 +47,7 @@ class ApplicationIT {
 
     @Test
     @Tag("long")
+    @Tag("full")
     void an_application_keeps_the_vertx_of_the_released_build() throws IOException, InterruptedException {
         installThisBuild();
 

@@ -58,9 +58,13 @@ class RunbookIT {
     }
 
     @Test
-    void one_disk_is_lost() throws Exception {
+    void a_member_returns_and_then_loses_its_disk() throws Exception {
         install(PATIENT);
+        kv(2).close();
         deleteToken();
+        follow("A node returns after weeks", 0);
+        assertThat(firstAnswer(kv(2).api(), "token", "?r=all").status()).isEqualTo(404);
+
         follow("A disk is lost", 0);
         assertThat(kv(2).api().held("order")).isEqualTo("paid");
         assertRecovered();
@@ -114,7 +118,6 @@ class RunbookIT {
     }
 
     @Test
-    @Tag("full")
     void all_volumes_go_back_to_snapshots_of_running_nodes() throws Exception {
         goBackToSnapshots("memory");
     }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,6 +24,20 @@ class StoredNodesTest {
 
     private static Stream<StoredNodes> stored() {
         return Stream.concat(inMemory(), onDisk());
+    }
+
+    /** All of the latest release, and a killed cluster of each older one. The other tests here open their single nodes. */
+    private static boolean isUsual(StoredNodes stored) {
+        return stored.build() == Collections.max(List.of(Release.values()))
+                || (stored.nodes() == 3 && stored.killed() && !stored.onDisk());
+    }
+
+    private static Stream<StoredNodes> usualVariants() {
+        return stored().filter(StoredNodesTest::isUsual);
+    }
+
+    private static Stream<StoredNodes> furtherVariants() {
+        return stored().filter(stored -> !isUsual(stored));
     }
 
     private static Stream<StoredNodes> onDisk() {
@@ -65,9 +80,21 @@ class StoredNodesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("stored")
+    @MethodSource("usualVariants")
     @Tag("long")
     void nodes_start_at_new_addresses_and_answer_for_every_key(StoredNodes stored) throws IOException {
+        assertServesEveryKey(stored);
+    }
+
+    @ParameterizedTest
+    @MethodSource("furtherVariants")
+    @Tag("long")
+    @Tag("full")
+    void so_do_the_other_directories_of_older_releases(StoredNodes stored) throws IOException {
+        assertServesEveryKey(stored);
+    }
+
+    private void assertServesEveryKey(StoredNodes stored) throws IOException {
         stored.unpack(directory);
         SampleKeys keys = stored.build().keys();
         List<String> settings = new ArrayList<>(keys.settings());
