@@ -1,5 +1,7 @@
 package io.kvorum.bus;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -9,20 +11,25 @@ import io.kvorum.failure.KvorumException;
 import io.kvorum.json.JsonFields;
 import io.kvorum.json.JsonShape;
 import io.kvorum.request.RequestFields;
+import io.kvorum.runtime.ApplicationJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
-import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/** Converts JSON bytes to a Vert.x {@link JsonObject}, and a {@code JsonObject} to the fields of a request. */
+/** Converts between JSON bytes and a Vert.x {@link JsonObject}, and a {@code JsonObject} to the fields of a request. */
 public final class JsonObjects {
+    private static final JsonFactory JSON = new JsonFactory();
+
     private JsonObjects() {}
 
     /**
@@ -81,6 +88,38 @@ public final class JsonObjects {
         }
     }
 
+    /** Writes any part of what {@link #read} has parsed, without rounding its numbers. */
+    public static byte[] write(Object parsed) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+            write(parsed, json);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Writing JSON to memory failed", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(Object parsed, JsonGenerator json) throws IOException {
+        if (parsed instanceof JsonObject object) {
+            json.writeStartObject();
+            for (Map.Entry<String, Object> member : object) {
+                json.writeFieldName(member.getKey());
+                write(member.getValue(), json);
+            }
+            json.writeEndObject();
+        } else if (parsed instanceof JsonArray array) {
+            json.writeStartArray();
+            for (Object item : array) {
+                write(item, json);
+            }
+            json.writeEndArray();
+        } else if (parsed instanceof NumberLiteral) {
+            json.writeNumber(parsed.toString());
+        } else {
+            json.writeObject(parsed);
+        }
+    }
+
     /**
      * Reads the fields of a client's request about a key. The value may be anything that a JsonObject can hold: text,
      * bytes, or any other JSON, which is read as if it had arrived over HTTP.
@@ -101,14 +140,15 @@ public final class JsonObjects {
             others.put(RequestFields.VALUE_BASE64.name(), Base64.getEncoder().encodeToString(bytes));
             return shape.read(others);
         }
-        JsonFields document = JsonShape.readAny(shape.what(), RequestFields.VALUE.name(), json(shape, value));
+        byte[] text = object instanceof DocumentMessage message ? message.document() : json(shape, value);
+        JsonFields document = JsonShape.readAny(shape.what(), RequestFields.VALUE.name(), text);
         shape.requireKnown(document);
         return shape.read(others).and(document);
     }
 
     private static byte[] json(JsonShape shape, Object value) {
         try {
-            return Json.encodeToBuffer(value).getBytes();
+            return ApplicationJson.bytes(value);
         } catch (EncodeException e) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, shape.what() + " contains an unsupported value. " + e.getMessage());

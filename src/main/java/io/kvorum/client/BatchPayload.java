@@ -13,6 +13,7 @@ import io.kvorum.request.RequestOptions;
 import io.kvorum.request.retry.RetryableWrite.Next;
 import io.kvorum.request.retry.Turn;
 import io.kvorum.request.retry.WriteIds;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -186,7 +187,7 @@ final class BatchPayload implements Payload<List<BatchOutcome>> {
         for (Item item : pending) {
             if (item.turn == Turn.REPLACED) {
                 item.outcome = item.request.outcome(
-                        item.state.succeedAsReplaced().toJsonObject().put("status", 200));
+                        PlainJson.object(item.state.succeedAsReplaced()).put("status", 200));
             } else if (item.turn != Turn.GO) {
                 item.giveUp(Exceptions.unknownOutcome(Failure.ofSentWrite(Turn.NOT_REPEATED)));
                 item.state.end();

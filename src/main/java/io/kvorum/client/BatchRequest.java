@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.bus.DocumentMessage;
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.client.protocol.Answers;
 import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.Documents;
@@ -10,6 +12,7 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.request.Operation;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.runtime.ApplicationJson;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -74,7 +77,7 @@ public final class BatchRequest {
 
     /** Creates a write of a JSON document with the node's default quorum. */
     public static BatchRequest put(String key, JsonObject document) {
-        return put(key, Value.json(document.encode()), PutOptions.DEFAULT);
+        return put(key, Value.json(ApplicationJson.text(document)), PutOptions.DEFAULT);
     }
 
     /** Creates a write; see {@link KvClient#put(String, Value, PutOptions)}. */
@@ -140,14 +143,17 @@ public final class BatchRequest {
         return request.operation() == Operation.DELETE;
     }
 
-    /** Serializes one attempt. Deletes come by the million from {@code delete --prefix}, so they take the fast path. */
+    /**
+     * Serializes one attempt. Deletes come by the million from {@code delete --prefix}, so they take the fast path. So do documents,
+     * which keep their spelling there, unless they must be compacted to fit on the item's line.
+     */
     byte[] json(RequestOptions attempt) {
-        if (isDelete()) {
+        if (isDelete() || (item instanceof DocumentMessage message && message.isOneLine())) {
             return BatchItems.json(request, attempt, item.getLong(RequestFields.TIMEOUT.name()));
         }
         JsonObject json = new JsonObject().mergeIn(item);
         attempt.written(key()).forEach((field, value) -> json.put(field.name(), value));
-        return json.toBuffer().getBytes();
+        return JsonObjects.write(json);
     }
 
     KvClientException refusal() {

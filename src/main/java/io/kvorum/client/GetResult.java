@@ -1,6 +1,7 @@
 package io.kvorum.client;
 
 import io.kvorum.client.protocol.Answers;
+import io.kvorum.runtime.ApplicationJson;
 import io.kvorum.version.Value;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -88,7 +89,7 @@ public record GetResult(
      */
     public JsonObject json() {
         try {
-            return new JsonObject(text());
+            return ApplicationJson.object(text());
         } catch (DecodeException e) {
             throw new IllegalStateException("The value is not a JSON object; use text()", e);
         }

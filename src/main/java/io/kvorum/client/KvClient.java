@@ -4,6 +4,7 @@ import io.kvorum.client.protocol.Requests;
 import io.kvorum.client.transport.HttpTransport;
 import io.kvorum.client.update.Update;
 import io.kvorum.config.Libraries;
+import io.kvorum.runtime.ApplicationJson;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -72,7 +73,7 @@ public interface KvClient {
 
     /** Writes a JSON document with the node's default quorum. */
     default Future<PutResult> put(String key, JsonObject document) {
-        return put(key, Value.json(document.encode()), PutOptions.DEFAULT);
+        return put(key, Value.json(ApplicationJson.text(document)), PutOptions.DEFAULT);
     }
 
     /** Writes bytes with the node's default quorum. */

@@ -242,7 +242,7 @@ public final class RawClient {
                             BackupPageJson.PATH,
                             query,
                             headers,
-                            known.toBuffer(),
+                            PlainJson.encode(known),
                             false,
                             list.parser()),
                     null);
@@ -420,7 +420,7 @@ public final class RawClient {
         Map<String, String> headers = new HashMap<>(moreHeaders);
         headers.put("Accept", "application/json");
         headers.put("Content-Type", "application/json");
-        Buffer content = body.toBuffer();
+        Buffer content = PlainJson.encode(body);
         return transport.send(
                 new HttpCall<>(
                         HttpMethod.POST, path, Map.of(), headers, content, true, ok(true, HttpCall.Answer::json)),

@@ -69,8 +69,8 @@ public final class BatchItem {
     }
 
     /** Wraps an item that is already parsed. */
-    static BatchItem of(Map<String, Object> object) {
-        return new BatchItem(() -> JsonObjects.fields(new JsonObject(object), ANY), 0);
+    static BatchItem of(JsonObject object) {
+        return new BatchItem(() -> JsonObjects.fields(object, ANY), 0);
     }
 
     /** Creates an item that fails with the given error, for input that could not be read. */

@@ -50,7 +50,7 @@ final class BatchMessage implements BatchExecution.Transport {
         }
         Object item = items.getValue(taken++);
         return item instanceof JsonObject object
-                ? BatchItem.of(object.getMap())
+                ? BatchItem.of(object)
                 : BatchItem.refused(
                         new KvorumException(
                                 FailureCode.INVALID_REQUEST, "The item must be a JsonObject, got \"" + item + "\""),

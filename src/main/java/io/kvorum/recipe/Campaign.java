@@ -1,9 +1,9 @@
 package io.kvorum.recipe;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.Json;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -113,7 +113,10 @@ final class Campaign {
         }
         if (!failure.toString().equals(loggedFailure)) {
             loggedFailure = failure.toString();
-            LOG.warn("Cannot campaign in election {}; will retry. Cause: {}", Json.encode(name), failure.getMessage());
+            LOG.warn(
+                    "Cannot campaign in election {}; will retry. Cause: {}",
+                    PlainJson.text(name),
+                    failure.getMessage());
         }
         startAfterPause();
     }
@@ -139,7 +142,7 @@ final class Campaign {
             LOG.warn(
                     "The listener for election {} is still running {} ms after leadership ended. This candidate will"
                             + " not renew its lease or campaign again until elected() and revoked() have returned",
-                    Json.encode(name),
+                    PlainJson.text(name),
                     LISTENER_MILLIS);
             result.tryComplete();
         });

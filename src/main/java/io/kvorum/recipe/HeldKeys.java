@@ -4,7 +4,7 @@ import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
 import io.kvorum.port.Scheduler;
-import io.vertx.core.json.Json;
+import io.kvorum.runtime.PlainJson;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -85,7 +85,7 @@ final class HeldKeys {
             "ReferenceEquality") // a stream that was closed here may report its end after the next one has been opened
     private void ended(WatchStream which, String reason) {
         if (which == stream) {
-            LOG.debug("Cannot watch {}, polling instead: {}", Json.encode(options.prefix()), reason);
+            LOG.debug("Cannot watch {}, polling instead: {}", PlainJson.text(options.prefix()), reason);
             reopening = loop.scheduler().after(REOPEN_MILLIS, this::open);
             forget();
         }

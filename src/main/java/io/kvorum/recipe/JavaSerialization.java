@@ -1,6 +1,6 @@
 package io.kvorum.recipe;
 
-import io.vertx.core.json.Json;
+import io.kvorum.runtime.PlainJson;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class JavaSerialization {
     JavaSerialization(List<String> allowedClasses) {
         for (String name : allowedClasses) {
             if (!CLASS_OR_PACKAGE.matcher(name).matches()) {
-                throw new IllegalArgumentException("allowedClasses contains an invalid name " + Json.encode(name)
+                throw new IllegalArgumentException("allowedClasses contains an invalid name " + PlainJson.text(name)
                         + ". Specify a class (com.shop.Cart), a package (com.shop.*), or a package and its subpackages"
                         + " (com.shop.**)");
             }

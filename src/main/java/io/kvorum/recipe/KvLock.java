@@ -1,8 +1,8 @@
 package io.kvorum.recipe;
 
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.runtime.Unlockable;
 import io.vertx.core.Future;
-import io.vertx.core.json.Json;
 import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ public final class KvLock implements Lock, Unlockable {
     static KvLock of(Confinement confinement, String name, Lease lease, Consumer<Future<Void>> finishBeforeClose) {
         // Log a loss, because Vert.x's Lock interface cannot report it. A lease without renewal is meant to expire.
         if (lease.isRenewed()) {
-            lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost. {}", Json.encode(name), reason));
+            lease.lost().onSuccess(reason -> LOG.warn("The lock {} was lost. {}", PlainJson.text(name), reason));
         }
         return new KvLock(confinement, name, lease, finishBeforeClose);
     }
@@ -111,7 +111,7 @@ public final class KvLock implements Lock, Unlockable {
         return unlock().otherwise(failure -> {
             LOG.warn(
                     "Failed to release the lock {}, so it may remain held until its lease expires. Cause: {}",
-                    Json.encode(name),
+                    PlainJson.text(name),
                     failure.getMessage());
             return null;
         });

@@ -9,12 +9,12 @@ import io.kvorum.client.PutOptions;
 import io.kvorum.client.SiblingView;
 import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.failure.FailureCode;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.prng.VertxContextPRNG;
 import io.vertx.ext.web.Session;
@@ -130,7 +130,7 @@ public final class KvSessionStore implements SessionStore {
             LOG.warn(
                     "The session stored under the key {} cannot be read and is treated as expired. Cause: {}",
                     read.key(),
-                    Json.encode(e.toString()));
+                    PlainJson.text(e.toString()));
             return null;
         }
     }

@@ -1,7 +1,7 @@
 package io.kvorum.recipe;
 
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Context;
-import io.vertx.core.json.Json;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -106,7 +106,7 @@ final class LeaderCalls implements Executor {
                 LOG.warn(
                         "Leadership in election {} has ended, but the listener's elected() has not returned, so"
                                 + " revoked() will run concurrently with it",
-                        Json.encode(name));
+                        PlainJson.text(name));
                 next.run();
             }
         }

@@ -6,9 +6,10 @@ import io.kvorum.client.GetResult;
 import io.kvorum.client.KvClient;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.PutResult;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
-import io.vertx.core.json.Json;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -94,7 +95,7 @@ final class LockKey {
     }
 
     private Future<PutResult> write(JsonObject document, PutOptions how) {
-        return client.put(key, Value.json(document.encode()), how);
+        return client.put(key, Value.json(PlainJson.text(document)), how);
     }
 
     /** Deletes the key if it is ours. */
@@ -136,7 +137,9 @@ final class LockKey {
     }
 
     private static JsonObject document(GetResult read) {
-        return read.found() && read.value().isJson() && Json.decodeValue(read.text()) instanceof JsonObject document
+        return read.found()
+                        && read.value().isJson()
+                        && PlainJson.value(Buffer.buffer(read.text())) instanceof JsonObject document
                 ? document
                 : new JsonObject();
     }

@@ -2,9 +2,10 @@ package io.kvorum.recipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.runtime.ApplicationJson;
+import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
@@ -70,7 +71,7 @@ final class MapCodec {
             return text;
         }
         if (key instanceof JsonObject || key instanceof JsonArray) {
-            return JSON_KEY + Json.encode(sorted(Json.decodeValue(Json.encode(key))));
+            return JSON_KEY + ApplicationJson.text(sorted(ApplicationJson.value(ApplicationJson.text(key))));
         }
         return scalar(key).map(scalar -> TYPED + scalar.tag() + ":" + key).orElseGet(() -> {
             Value value = encode(key);
@@ -93,7 +94,7 @@ final class MapCodec {
 
     Object decodeKey(String text) {
         if (text.startsWith(JSON_KEY)) {
-            return Json.decodeValue(text.substring(JSON_KEY.length()));
+            return ApplicationJson.value(text.substring(JSON_KEY.length()));
         }
         for (Scalar scalar : SCALARS) {
             String start = TYPED + scalar.tag() + ":";
@@ -116,7 +117,7 @@ final class MapCodec {
             return Value.text(text);
         }
         if (value instanceof JsonObject || value instanceof JsonArray) {
-            return Value.json(Json.encode(value));
+            return Value.json(ApplicationJson.text(value));
         }
         if (value instanceof Buffer buffer) {
             return new Value(buffer.getBytes(), BUFFER);
@@ -146,7 +147,7 @@ final class MapCodec {
     Object decode(Value value) {
         String type = value.contentType();
         if (value.isJson()) {
-            return Json.decodeValue(value.asText());
+            return ApplicationJson.value(value.asText());
         }
         if (type == null) {
             return value.asText();
@@ -201,7 +202,7 @@ final class MapCodec {
                     .newInstance();
         } catch (ReflectiveOperationException | ClassCastException e) {
             throw new IllegalArgumentException(
-                    "Cannot read a map value of class " + Json.encode(name) + ". The class must be public, be on the"
+                    "Cannot read a map value of class " + PlainJson.text(name) + ". The class must be public, be on the"
                             + " class path, implement ClusterSerializable and have a public no-argument constructor",
                     e);
         }

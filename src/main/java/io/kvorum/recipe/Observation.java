@@ -1,8 +1,8 @@
 package io.kvorum.recipe;
 
 import io.kvorum.port.Scheduler;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
-import io.vertx.core.json.Json;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -60,7 +60,7 @@ final class Observation {
             } else if (!failing) {
                 LOG.warn(
                         "Cannot determine the leader of election {}; will retry. Cause: {}",
-                        Json.encode(name),
+                        PlainJson.text(name),
                         read.cause().getMessage());
             }
             failing = read.failed();

@@ -7,8 +7,8 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.JacksonCodec;
 
 /**
- * Reads and writes objects that hold only JSON's own types. The methods of {@link JsonObject} would load Jackson's object mapper, whose
- * hundreds of classes slow down a start or stall an event loop.
+ * Reads and writes objects that hold only JSON's own types. The methods of {@link JsonObject} would use Vert.x's global mapper, which
+ * belongs to the application. Its hundreds of classes also slow down a start or stall an event loop.
  */
 public final class PlainJson {
     private static final JacksonCodec CODEC = new JacksonCodec();
@@ -17,6 +17,11 @@ public final class PlainJson {
 
     public static Buffer encode(JsonObject object) {
         return CODEC.toBuffer(object);
+    }
+
+    /** Encodes any JSON value. A string comes back quoted and escaped, which makes it safe for a log. */
+    public static String text(Object value) {
+        return CODEC.toString(value, false);
     }
 
     public static String encodePrettily(JsonObject object) {

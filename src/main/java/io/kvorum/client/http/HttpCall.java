@@ -15,11 +15,11 @@ import io.kvorum.request.BackupPageJson;
 import io.kvorum.request.DetachedForm;
 import io.kvorum.request.KeyChecksum;
 import io.kvorum.request.RequestFields;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -180,7 +180,7 @@ public record HttpCall<T>(
                 return json;
             }
             String detail = "A proxy rewrote the URL path, so the node " + (write ? "wrote" : "read") + " the key "
-                    + Json.encode(other) + " instead of " + Json.encode(key)
+                    + PlainJson.text(other) + " instead of " + PlainJson.text(key)
                     + ". The proxy must forward paths unchanged. In nginx, use proxy_pass without a"
                     + " path or trailing slash";
             throw write

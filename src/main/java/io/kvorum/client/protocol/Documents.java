@@ -1,9 +1,9 @@
 package io.kvorum.client.protocol;
 
+import io.kvorum.bus.JsonObjects;
 import io.kvorum.json.JsonShape;
 import io.kvorum.version.Value;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.Json;
 import java.util.Iterator;
 
 /**
@@ -34,7 +34,7 @@ public final class Documents {
     /** Returns the next document. {@code found} is the same document in the parsed response. */
     Value next(Object found) {
         if (answer == null) {
-            return new Value(Json.encodeToBuffer(found).getBytes(), null, true);
+            return new Value(JsonObjects.write(found), null, true);
         }
         if (left == null) {
             left = JsonShape.documents("The response", "value", answer.getBytes())

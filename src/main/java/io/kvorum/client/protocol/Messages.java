@@ -1,8 +1,10 @@
 package io.kvorum.client.protocol;
 
+import io.kvorum.bus.DocumentMessage;
 import io.kvorum.client.RejectedException;
 import io.kvorum.request.RequestField;
 import io.kvorum.request.RequestFields;
+import io.kvorum.version.Value;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 
@@ -16,7 +18,8 @@ public final class Messages {
      * @throws RejectedException if part of the request cannot be sent
      */
     public static JsonObject of(KvRequest request) {
-        JsonObject message = new JsonObject();
+        Value value = request.value();
+        JsonObject message = value != null && value.isJson() ? new DocumentMessage(value.bytes()) : new JsonObject();
         if (request.operation().isOfKey()) {
             Keys.check(request.key());
             message.put(RequestFields.KEY.name(), request.key());
@@ -30,8 +33,8 @@ public final class Messages {
             long millis = Requests.nodeBudgetMillis(request.timeout().toMillis());
             message.put(RequestFields.TIMEOUT.name(), millis);
         }
-        if (request.value() != null) {
-            message.mergeIn(Requests.value(request.value()));
+        if (value != null) {
+            message.mergeIn(Requests.value(value));
         }
         options.forEach((field, written) -> message.put(field.name(), written));
         return message;

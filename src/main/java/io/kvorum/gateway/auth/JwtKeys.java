@@ -1,5 +1,6 @@
 package io.kvorum.gateway.auth;
 
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -59,10 +60,9 @@ final class JwtKeys {
 
     private static List<JsonObject> jwks(String text) {
         try {
-            return new JsonObject(text)
-                    .getJsonArray("keys", new JsonArray()).stream()
-                            .map(JsonObject.class::cast)
-                            .toList();
+            return PlainJson.object(Buffer.buffer(text)).getJsonArray("keys", new JsonArray()).stream()
+                    .map(JsonObject.class::cast)
+                    .toList();
         } catch (DecodeException | ClassCastException e) {
             throw new IllegalArgumentException(
                     "the file is not a valid JWKS; expected JSON like {\"keys\": [{\"kty\": …}]}");
@@ -149,6 +149,6 @@ final class JwtKeys {
     }
 
     private static JsonObject decoded(String part) {
-        return new JsonObject(Buffer.buffer(Base64.getUrlDecoder().decode(part)));
+        return PlainJson.object(Buffer.buffer(Base64.getUrlDecoder().decode(part)));
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.vertx.cluster;
 
+import io.kvorum.bus.JsonObjects;
+import io.kvorum.runtime.ApplicationJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -23,15 +25,22 @@ record Heartbeat(long sequence, NodeInfo info, List<Long> revisions, long timeou
             return NONE;
         }
         NodeInfo info = json.containsKey("host")
-                ? new NodeInfo(json.getString("host"), json.getInteger("port"), json.getJsonObject("metadata"))
+                ? new NodeInfo(
+                        json.getString("host"),
+                        (int) StoredNumbers.read(json.getValue("port")),
+                        json.getJsonObject("metadata"))
                 : null;
-        List<Long> revisions = json.getJsonArray("revisions").stream()
-                .map(revision -> ((Number) revision).longValue())
-                .toList();
+        List<Long> revisions =
+                json.getJsonArray("revisions").stream().map(StoredNumbers::read).toList();
         List<String> closing = json.getJsonArray("closing", new JsonArray()).stream()
                 .map(String.class::cast)
                 .toList();
-        return new Heartbeat(json.getLong("sequence"), info, revisions, json.getLong("timeoutMs", 0L), closing);
+        return new Heartbeat(
+                StoredNumbers.read(json.getValue("sequence")),
+                info,
+                revisions,
+                StoredNumbers.read(json.getValue("timeoutMs", 0L)),
+                closing);
     }
 
     JsonObject toJson() {
@@ -42,6 +51,11 @@ record Heartbeat(long sequence, NodeInfo info, List<Long> revisions, long timeou
         }
         return info == null
                 ? json
-                : json.put("host", info.host()).put("port", info.port()).put("metadata", info.metadata());
+                : json.put("host", info.host()).put("port", info.port()).put("metadata", plain(info.metadata()));
+    }
+
+    /** The metadata is the application's, and may hold objects that only its mapper can write. */
+    private static JsonObject plain(JsonObject metadata) {
+        return metadata == null ? null : JsonObjects.readWithScale("The metadata", ApplicationJson.bytes(metadata));
     }
 }

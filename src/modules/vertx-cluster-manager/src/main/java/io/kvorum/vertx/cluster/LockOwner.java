@@ -26,7 +26,10 @@ record LockOwner(String member, String id, long silenceMillis) {
     }
 
     static LockOwner fromJson(JsonObject json) {
-        return new LockOwner(json.getString("member", ""), json.getString("id", ""), json.getLong("silenceMs", 0L));
+        return new LockOwner(
+                json.getString("member", ""),
+                json.getString("id", ""),
+                StoredNumbers.read(json.getValue("silenceMs", 0L)));
     }
 
     JsonObject toJson() {

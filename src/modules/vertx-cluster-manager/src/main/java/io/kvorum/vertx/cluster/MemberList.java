@@ -31,7 +31,8 @@ record MemberList(long version, List<String> members, List<String> changes) {
     static MemberList fromJson(JsonObject json) {
         return json == null
                 ? EMPTY
-                : new MemberList(json.getLong("version"), ids(json, "members"), ids(json, "changes"));
+                : new MemberList(
+                        StoredNumbers.read(json.getValue("version")), ids(json, "members"), ids(json, "changes"));
     }
 
     private static List<String> ids(JsonObject json, String name) {

@@ -29,10 +29,10 @@ record Segment(long revision, Set<Subscription> subscriptions) {
             return EMPTY;
         }
         return new Segment(
-                json.getLong("revision"),
+                StoredNumbers.read(json.getValue("revision")),
                 json.getJsonArray("subscriptions").stream()
                         .map(JsonArray.class::cast)
-                        .map(pair -> new Subscription(pair.getString(0), pair.getLong(1)))
+                        .map(pair -> new Subscription(pair.getString(0), StoredNumbers.read(pair.getValue(1))))
                         .collect(Collectors.toUnmodifiableSet()));
     }
 
