@@ -11,6 +11,7 @@ import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class VertxBus implements Bus {
     private static final Logger LOG = LoggerFactory.getLogger(VertxBus.class);
-    private static final DeliveryOptions LOCAL =
-            new DeliveryOptions().setCodecName(IdentityCodec.NAME).setLocalOnly(true);
+    private static final DeliveryOptions LOCAL = new DeliveryOptions()
+            .setCodecName(IdentityCodec.NAME)
+            .setLocalOnly(true)
+            .setTracingPolicy(TracingPolicy.IGNORE);
     private static final long SWEEP_MILLIS = 250;
 
     /**

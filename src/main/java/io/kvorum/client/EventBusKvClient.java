@@ -18,6 +18,7 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +117,10 @@ final class EventBusKvClient extends AbstractKvClient {
         long millis = (timeout != null ? timeout : defaultTimeout).toMillis();
         // Without localOnly, a clustered Vert.x would first ask its cluster manager where the node is.
         DeliveryOptions delivery = new DeliveryOptions().setSendTimeout(millis).setLocalOnly(true);
+        if (operation.equals(EventBusWatch.NEXT)) {
+            // An idle watch would otherwise add spans forever to the trace in which it was opened.
+            delivery.setTracingPolicy(TracingPolicy.IGNORE);
+        }
         return vertx.eventBus()
                 .request(address, request, delivery)
                 .compose(

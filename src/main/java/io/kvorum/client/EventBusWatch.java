@@ -15,6 +15,7 @@ import java.util.List;
 /** The connection of a watch to a node in the same Vert.x instance. It pulls its events by request and reply. */
 final class EventBusWatch implements WatchTransport.Connection {
     private static final String OPEN = Operation.WATCH.wireName();
+    static final String NEXT = OPEN + ".next";
 
     private final EventBusKvClient client;
     private final WatchOptions options;
@@ -52,7 +53,7 @@ final class EventBusWatch implements WatchTransport.Connection {
             follower = client.ask(OPEN, message(), null, false, reply -> new JsonObject()
                     .put("follower", Answers.required(reply, "follower")));
         }
-        return follower.compose(name -> client.ask(OPEN + ".next", name, WatchTransport.SILENCE, false, this::events));
+        return follower.compose(name -> client.ask(NEXT, name, WatchTransport.SILENCE, false, this::events));
     }
 
     /**

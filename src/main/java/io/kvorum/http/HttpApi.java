@@ -42,6 +42,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -132,6 +133,8 @@ public final class HttpApi {
                 .setAcceptBacklog(BACKLOG)
                 .setMaxInitialLineLength(config.limits().uriBytes())
                 .setMaxHeaderSize(config.limits().headerBytes())
+                // In an application with a tracer, the default would start a trace for every probe and peer call.
+                .setTracingPolicy(TracingPolicy.PROPAGATE)
                 // HTTP/1 only: a single protocol to limit and to test, which every client supports.
                 .setHttp2ClearTextEnabled(false)
                 // The API has no WebSockets, and their compression handler would inspect every request.
