@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.kvorum.vertx.cluster</module.name>
+    <oldest-vertx.version>5.0.0</oldest-vertx.version>
   </properties>
 
   <dependencies>
@@ -84,6 +85,12 @@
       <version>${logback.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-tree</artifactId>
+      <version>9.9.1</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Vert.x's own tests for cluster managers, which are written for JUnit 4. -->
     <dependency>
       <groupId>io.vertx</groupId>
@@ -108,7 +115,7 @@
 
   <build>
     <plugins>
-      <!-- For OlderVertxIT. Only .ci/cluster-manager runs these. -->
+      <!-- For OlderVertxIT and VertxLinkageIT. Only .ci/cluster-manager runs these. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -127,37 +134,47 @@
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-launcher-application</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-core</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-core-logging</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-web</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-web-common</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-web-client</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-auth-jwt</artifactId>
+                  <version>${oldest-vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-uri-template</artifactId>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.vertx</groupId>
                   <artifactId>vertx-auth-common</artifactId>
-                  <version>5.0.10</version>
+                  <version>${oldest-vertx.version}</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -48,6 +48,7 @@ public final class DeploymentConfig {
      * @throws ConfigException with all errors
      */
     public static KvorumConfig read(JsonObject config) {
+        Libraries.requireForNode();
         return read(config, System.getenv().keySet(), System.getProperties().stringPropertyNames());
     }
 

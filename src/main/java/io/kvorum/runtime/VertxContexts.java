@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.impl.future.FutureBase;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import org.slf4j.LoggerFactory;
 
 /**
  * Operations on contexts and close hooks that only the internal API of Vert.x offers, and that any release may change.
@@ -39,11 +40,19 @@ public final class VertxContexts {
 
     /**
      * Passes on what the listeners of futures without a context throw on this thread. Vert.x would otherwise drop it.
+     * Does nothing on Vert.x 5.0, which lacks the hook.
      *
      * @param handler null removes the thread's handler
      */
     public static void onListenerException(Handler<Throwable> handler) {
-        FutureBase.exceptionHandler(Thread.currentThread(), handler);
+        try {
+            FutureBase.class
+                    .getMethod("exceptionHandler", Thread.class, Handler.class)
+                    .invoke(null, Thread.currentThread(), handler);
+        } catch (ReflectiveOperationException e) {
+            LoggerFactory.getLogger(VertxContexts.class)
+                    .debug("This Vert.x has no handler for the exceptions of listeners", e);
+        }
     }
 
     /** Runs the hook when Vert.x closes, before it undeploys its verticles. */

@@ -38,6 +38,7 @@ public final class WebRequests {
      * @param maxBytes the limit on the response body, above which the call fails
      * @return the complete response, whatever its status; its body is never null
      */
+    @SuppressWarnings("deprecation") // Vert.x 5.0 lacks the replacement of request(method, options)
     public static Future<HttpResponse<Buffer>> send(
             HttpClient client,
             Function<RequestOptions, Future<HttpClientRequest>> connect,
@@ -59,7 +60,9 @@ public final class WebRequests {
                 call.next();
             }
         });
-        return web.request(options).as(() -> new LimitedBody(maxBytes)).sendBuffer(body);
+        return web.request(options.getMethod(), options)
+                .as(() -> new LimitedBody(maxBytes))
+                .sendBuffer(body);
     }
 
     /** Collects a body up to a size limit, which Web Client's own codecs lack. */

@@ -6,6 +6,7 @@ import io.kvorum.access.Rights;
 import io.kvorum.access.Strikes;
 import io.kvorum.access.Tokens;
 import io.kvorum.config.JwtConfig;
+import io.kvorum.config.Libraries;
 import io.kvorum.port.Clock;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -56,6 +57,7 @@ final class Jwts {
 
     /** Replaces the keys with those in the given file content, and clears the cache. */
     void take(Vertx vertx, String file) {
+        Libraries.requireForJwts();
         JwtKeys read = new JwtKeys(vertx, file);
         synchronized (this) {
             keys = read;

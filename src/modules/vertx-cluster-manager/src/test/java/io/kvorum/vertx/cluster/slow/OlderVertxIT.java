@@ -33,7 +33,8 @@ class OlderVertxIT {
                         "-cluster",
                         "-options",
                         "{\"haEnabled\": true}"))
-                .contains("vertx-core-5.0.", "No handlers", "echoed under a lock", "has stopped with 1");
+                .contains("vertx-core-5.0.", "No handlers", "echoed under a lock", "has stopped with 1")
+                .doesNotContain("NoSuchMethodError", "NoClassDefFoundError", "is not serving yet");
     }
 
     @Test
