@@ -68,6 +68,14 @@ public record MachineMemory(long bytes, boolean holdsSystem) {
     }
 
     /**
+     * What a further process could use now in this container or machine. Outside Linux it is {@link Long#MAX_VALUE}: macOS and Windows
+     * swap instead of killing a process, and the JDK's figure for macOS counts the file cache as used.
+     */
+    public static long freeBytes() {
+        return KERNEL.freeBytes();
+    }
+
+    /**
      * The memory of this JVM's node. It is {@link #NONE} without jvm.options, or if the operator has sized the heap or direct memory
      * explicitly. With -Dkvorum.memory, the heap may have any size that fits.
      */

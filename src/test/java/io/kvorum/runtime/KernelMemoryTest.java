@@ -46,8 +46,33 @@ class KernelMemoryTest {
         assertThat(new KernelMemory(root).installedBytes()).isEqualTo(2L << 20);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, '', memory.max, memory.current, ''",
+        "0::/pod/node, pod/, memory.max, memory.current, ''",
+        "4:memory:/docker/only-the-host-has-this, memory/, memory.limit_in_bytes, memory.usage_in_bytes, total_"
+    })
+    void free_memory_is_the_least_that_a_cgroup_or_the_machine_has_left_with_its_page_cache(
+            String cgroup, String path, String limit, String usage, String prefix) throws IOException {
+        KernelMemory memory = new KernelMemory(root);
+        String directory = "sys/fs/cgroup/" + path;
+        write("proc/self/cgroup", cgroup);
+        write("proc/meminfo", "MemTotal: 64 kB\nMemFree: 1 kB\nMemAvailable: 4 kB");
+        write("sys/fs/cgroup/pod/node/memory.max", "5000");
+        write(directory + usage, "8000");
+        write(directory + "memory.stat", "shmem 4\n" + prefix + "inactive_file 200\n" + prefix + "active_file 30");
+        assertThat(memory.freeBytes()).isEqualTo(4096);
+
+        write(directory + limit, "9000");
+        assertThat(memory.freeBytes()).isEqualTo(1230);
+
+        write(directory + limit, "7000");
+        assertThat(memory.freeBytes()).isZero();
+    }
+
     @Test
     void other_systems_tell_nothing() {
+        assertThat(new KernelMemory(root).freeBytes()).isEqualTo(KernelMemory.UNLIMITED);
         assertThat(new KernelMemory(root).limitBytes()).isEqualTo(KernelMemory.UNLIMITED);
         assertThat(new KernelMemory(root).installedBytes()).isEqualTo(KernelMemory.UNLIMITED);
     }

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,14 +35,17 @@ public final class ClassArchiver {
     private static final long LIMIT_MINUTES = 10;
     private static final long DELAY_MINUTES = 1;
 
-    /** With less, a second JVM could get a full node killed. */
+    /** With less in all, the node itself may claim the free memory while the training runs. */
     private static final long MIN_MEMORY_BYTES = 7L << 29;
+
+    /** Training an AOT cache takes about three quarters of this. If memory ran out, the kernel would kill the larger process: the node. */
+    private static final long MIN_FREE_BYTES = 1L << 30;
 
     private final Path archive;
     private final List<String> java = new ArrayList<>();
     private volatile Process child;
 
-    private ClassArchiver(Path archive, List<String> prefix) {
+    ClassArchiver(Path archive, List<String> prefix) {
         this.archive = archive.toAbsolutePath();
         java.addAll(prefix);
         java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -66,7 +70,8 @@ public final class ClassArchiver {
      */
     public static void main(String[] args) throws InterruptedException {
         try {
-            new ClassArchiver(Path.of(args[0]), List.of()).update();
+            // An explicit request always trains, or a small machine could not build the image.
+            new ClassArchiver(Path.of(args[0]), List.of()).update(() -> Long.MAX_VALUE);
         } catch (IOException e) {
             System.err.println("kvorum: could not create the class archive: " + e);
             System.exit(Exit.ERROR);
@@ -87,19 +92,25 @@ public final class ClassArchiver {
     private void updateAndLog() {
         Logger log = LoggerFactory.getLogger(ClassArchiver.class);
         try {
-            if (update()) {
+            if (update(MachineMemory::freeBytes)) {
                 log.info("Created the class archive {}, which speeds up the next start", archive);
             }
         } catch (IOException | InterruptedException e) {
-            log.info("Could not create a class archive, so the next start will be no faster: {}", e.getMessage());
+            log.info("Could not update the class archive, so the next start will be no faster: {}", e.getMessage());
         }
     }
 
-    private boolean update() throws IOException, InterruptedException {
+    /**
+     * Returns whether it made an archive.
+     *
+     * @param freeBytes asked once the lock is held, because another node may have kept it for minutes
+     */
+    boolean update(LongSupplier freeBytes) throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::killChild));
         try (FileChannel lock =
                 FileChannel.open(beside(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
+            requireMemory(freeBytes.getAsLong());
             if (isNewerThanJar() && fits(archive)) {
                 return false;
             }
@@ -113,6 +124,13 @@ public final class ClassArchiver {
                 linkAotCache();
                 return true;
             }
+        }
+    }
+
+    private static void requireMemory(long freeBytes) throws IOException {
+        if (freeBytes < MIN_FREE_BYTES) {
+            throw new IOException("training needs " + (MIN_FREE_BYTES >> 20) + " MiB of free memory, but only "
+                    + (freeBytes >> 20) + " MiB are free");
         }
     }
 
