@@ -20,6 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,15 +32,53 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deploy")
 class ClassArchiveIT {
     private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
-    private static final String ARCHIVED = "io.kvorum.node.Node source: shared objects file";
+    private static final String ARCHIVED = "io.kvorum.cli.Main source: shared objects file";
+    private static final String TRAINING_CLASS = "io/kvorum/cli/NodeTraining.class";
+
+    /** The real training takes a minute from JDK 25 on. The JVM checks a small archive in the same way. */
+    private static final String SHORT_TRAINING = """
+            package io.kvorum.cli;
+
+            public class NodeTraining {
+                public static void main(String[] args) {
+                    Main.main(new String[] {"version"});
+                }
+            }
+            """;
 
     @TempDir
     private Path directory;
 
+    private Path jar;
+
+    @BeforeEach
+    void copyJar() throws IOException {
+        jar = Files.copy(Java.kvorumJar(), directory.resolve("kvorum.jar"));
+    }
+
     @Test
-    void a_node_uses_its_archive_and_starts_without_one_that_is_stale_damaged_or_missing() throws Exception {
+    void a_node_uses_its_archive_and_the_jar_runs_without_one_that_is_stale_damaged_or_missing() throws Exception {
+        Path source = Files.writeString(directory.resolve("NodeTraining.java"), SHORT_TRAINING);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", jar.toString(), source.toString()))
+                .isZero();
+        try (FileSystem classes = FileSystems.newFileSystem(jar)) {
+            Files.write(classes.getPath(TRAINING_CLASS), Files.readAllBytes(directory.resolve("NodeTraining.class")));
+        }
+
+        checkArchive(List.of("version"));
+    }
+
+    @Test
+    @Tag("full")
+    void a_node_uses_a_fully_trained_archive_and_starts_without_one_that_is_stale_damaged_or_missing()
+            throws Exception {
+        checkArchive(server());
+    }
+
+    /** Makes an archive, and starts a node with it. Then it spoils the archive in each way, and runs the jar with these arguments. */
+    private void checkArchive(List<String> arguments) throws IOException, InterruptedException {
         Path home = newestJdk();
-        Path jar = Files.copy(Java.kvorumJar(), directory.resolve("kvorum.jar"));
         Path archive = directory.resolve("kvorum.jsa");
         String[] make = {
             "env",
@@ -51,23 +91,18 @@ class ClassArchiveIT {
         FileTime made = Files.getLastModifiedTime(archive);
         run(make);
         assertThat(Files.getLastModifiedTime(archive)).isEqualTo(made);
-        String[] start = {
-            home.resolve("bin/java").toString(),
-            "@deploy/jvm.options",
-            "-Xmx256m",
-            "-XX:TieredStopAtLevel=1",
-            "-Xlog:class+load",
-            version(home) >= 25
-                    ? "-XX:AOTCache=" + directory.resolve("kvorum.aot")
-                    : "-XX:SharedArchiveFile=" + archive,
-            "-jar",
-            jar.toString(),
-            "server",
-            "--stop-when-ready",
-            "--addr=:0",
-            "--data-dir=" + directory.resolve("data")
-        };
-        assertThat(run(start)).contains(ARCHIVED);
+        List<String> java = List.of(
+                home.resolve("bin/java").toString(),
+                "@deploy/jvm.options",
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-Xlog:class+load",
+                version(home) >= 25
+                        ? "-XX:AOTCache=" + directory.resolve("kvorum.aot")
+                        : "-XX:SharedArchiveFile=" + archive,
+                "-jar",
+                jar.toString());
+        assertThat(run(java, server())).contains(ARCHIVED);
 
         byte[] whole = Files.readAllBytes(archive);
         byte[] damaged = whole.clone();
@@ -75,20 +110,19 @@ class ClassArchiveIT {
         for (byte[] bytes : List.of(damaged, Arrays.copyOf(whole, whole.length / 2))) {
             Files.delete(archive);
             Files.write(archive, bytes);
-            assertThat(run(start)).doesNotContain(ARCHIVED);
+            assertThat(run(java, arguments)).doesNotContain(ARCHIVED);
         }
         Files.write(archive, whole);
         Files.setLastModifiedTime(jar, FileTime.fromMillis(made.toMillis() + 60_000));
-        assertThat(run(start)).doesNotContain(ARCHIVED);
+        assertThat(run(java, arguments)).doesNotContain(ARCHIVED);
         Files.delete(archive);
-        assertThat(run(start)).doesNotContain(ARCHIVED);
+        assertThat(run(java, arguments)).doesNotContain(ARCHIVED);
     }
 
     @Test
     void a_failed_training_names_its_log_and_leaves_no_archive() throws Exception {
-        Path jar = Files.copy(Java.kvorumJar(), directory.resolve("kvorum.jar"));
         try (FileSystem classes = FileSystems.newFileSystem(jar)) {
-            Files.delete(classes.getPath("io/kvorum/cli/NodeTraining.class"));
+            Files.delete(classes.getPath(TRAINING_CLASS));
         }
         Path log = directory.resolve("kvorum.jsa.log");
 
@@ -97,6 +131,14 @@ class ClassArchiveIT {
 
         assertThat(log).content().contains("NodeTraining");
         assertThat(directory).isDirectoryNotContaining("glob:**.{jsa,aot,tmp}");
+    }
+
+    private List<String> server() {
+        return List.of("server", "--stop-when-ready", "--addr=:0", "--data-dir=" + directory.resolve("data"));
+    }
+
+    private String run(List<String> java, List<String> arguments) throws IOException, InterruptedException {
+        return run(Stream.concat(java.stream(), arguments.stream()).toArray(String[]::new));
     }
 
     private String run(String... command) throws IOException, InterruptedException {

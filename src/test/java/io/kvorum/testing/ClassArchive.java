@@ -63,10 +63,13 @@ public final class ClassArchive {
         Files.createDirectories(directory);
         List<String> command = new ArrayList<>(Java.shortLived("-Xmx512m", "-XX:ArchiveClassesAtExit=" + archive));
         command.addAll(training(jar, Files.createDirectory(directory.resolve("data"))));
-        Process node = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+        if (command.contains(NodeTraining.class.getName())) {
+            // Training must ignore the settings of the node that starts it, and would fail on this one.
+            builder.environment().put("KVORUM_HTTP_PORT", "ignored");
+        }
+        Process node = builder.start();
         if (!node.waitFor(MINUTES, TimeUnit.MINUTES) || node.exitValue() != 0) {
             node.destroyForcibly();
             throw new AssertionError("No archive of classes was made, see " + log);
