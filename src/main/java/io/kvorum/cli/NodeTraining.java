@@ -4,16 +4,15 @@ import io.kvorum.cli.server.Logging;
 import io.kvorum.cli.server.NodeLauncher;
 import io.kvorum.cli.terminal.Console;
 import io.kvorum.cli.warmup.ClassArchiver;
-import io.kvorum.cli.warmup.ScratchDirectory;
-import io.kvorum.cli.warmup.WarmUpRun;
+import io.kvorum.cli.warmup.ClusterTraining;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.SocketTransport;
 import io.kvorum.failure.FailureCode.Exit;
 import io.kvorum.runtime.VertxShutdown;
-import io.kvorum.storage.EngineType;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -63,9 +62,9 @@ public final class NodeTraining {
 
     private static void call(Path directory) throws IOException, TimeoutException {
         Logging.configure(KvorumConfig.defaults().log());
-        Logging.muteAllBut();
+        Logging.mute();
         Vertx vertx = NodeLauncher.newVertx(SocketTransport.AUTO, 1);
-        new WarmUpRun(vertx, ScratchDirectory.create(directory), EngineType.MEMORY, 1)
+        new ClusterTraining(vertx, Files.createDirectory(directory))
                 .run(ROUNDS, LIMIT)
                 .await(TIMEOUT_MINUTES, TimeUnit.MINUTES);
         VertxShutdown.close(vertx);

@@ -45,7 +45,10 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
             "InitialRAMFraction", "InitialRAMPercentage");
 
     private static final String PROPERTY_PREFIX = "-Dkvorum.";
+
+    /** Only 0.7.0 reads it. It causes no warning, so that the same flags suit both versions. */
     private static final String WARM_UP = PROPERTY_PREFIX + "warmUpSeconds";
+
     private static final String CLASS_ARCHIVE = PROPERTY_PREFIX + "classArchive";
     private static final String GRANTED = "-D" + MachineMemory.GRANTED;
     private static final String HEAP_PERCENT = "-D" + MachineMemory.HEAP_PERCENT;
@@ -113,9 +116,6 @@ public record JvmWarnings(List<String> arguments, Predicate<String> isKnown, lon
         if (name.startsWith(PROPERTY_PREFIX)
                 && !Set.of(GRANTED, HEAP_PERCENT, WARM_UP, CLASS_ARCHIVE).contains(name)) {
             return Optional.of("the node has no such system property. For settings, use --set.");
-        }
-        if (name.equals(WARM_UP) && !argument.matches(".*=\\d{1,9}")) {
-            return Optional.of("its value must be a whole number of seconds, such as 0 or 20.");
         }
         if (SUPERSEDED.containsKey(name)) {
             return last(arguments, SUPERSEDED.get(name)).map(other -> other + " takes precedence. Use that flag.");

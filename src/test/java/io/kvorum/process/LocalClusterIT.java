@@ -56,7 +56,7 @@ class LocalClusterIT {
     }
 
     private void makeStartsCheap() {
-        javaOptions = "-XX:TieredStopAtLevel=1 -Dkvorum.warmUpSeconds=0 \"" + ClassArchive.flag() + "\"";
+        javaOptions = "-XX:TieredStopAtLevel=1 \"" + ClassArchive.flag() + "\"";
     }
 
     private void succeeds(String... arguments) throws Exception {
@@ -84,10 +84,15 @@ class LocalClusterIT {
         assertThat(localCluster("status").output())
                 .contains("node1 is not running", "node2 is not running", "node3 is ready");
         succeeds("start", "node1");
+        // With this property, 0.7.0 kept the port closed while it warmed up.
+        javaOptions += " -Dkvorum.warmUpSeconds=300";
         succeeds("restart", "node2");
         succeeds("status");
 
-        assertThat(directory.resolve("node2.log")).content().contains("Stopped cleanly");
+        assertThat(directory.resolve("node2.log"))
+                .content()
+                .contains("Stopped cleanly")
+                .doesNotContain("Warming up", "warmUpSeconds has no effect");
         assertThat(directory.resolve("node1.log")).content().doesNotContain("is stopping");
         assertThat(directory.resolve("node3.log")).content().doesNotContain("is stopping");
         succeeds("stop");
@@ -115,7 +120,7 @@ class LocalClusterIT {
         assertThat(ended.output()).contains("\"node4\"", "node1 node2 node3");
     }
 
-    /** A node trains only after its first minute, and on a machine with 4 GB. */
+    /** A node trains only after its first minute, and on a machine with 4 GB, of which one is free. */
     @Test
     @Tag("long")
     @Tag("full")

@@ -44,7 +44,6 @@ class JvmWarningsTest {
             -XMx4g FILE                              | -XMx4g has no effect because this JVM does not know it
             FILE -dpassword=secret                   | -dpassword has no effect
             -Dkvorum.quorum.w=3                      | -Dkvorum.quorum.w has no effect
-            -Dkvorum.warmUpSeconds=5s                | a whole number of seconds
             FILE -Dkvorum.memory=2g                  | exceeds the 1024 MiB
             FILE -Dkvorum.memory=1g -XX:MaxDirectMemorySize=1g | no memory beyond the heap
             FILE -Dkvorum.memory=700m                | leaves too little of the memory limit (700 MiB)

@@ -26,6 +26,7 @@ public final class Java {
 
     /** That {@code java} for a process that lives for seconds: what compiler and collector do for long lives only costs. */
     public static List<String> shortLived(String... arguments) {
+        // The released jar of 0.7.0 would otherwise warm up at each restart.
         List<String> command = new ArrayList<>(
                 List.of(executable(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dkvorum.warmUpSeconds=0"));
         if (HAS_HUGE_PAGES) {

@@ -15,14 +15,8 @@ import io.kvorum.cli.terminal.Terminal;
 import io.kvorum.config.LogConfig;
 import io.kvorum.config.LogFormat;
 import io.kvorum.runtime.OperatingSystem;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import java.io.BufferedOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Sends the log to standard output in the configured format, through a queue so that no event loop blocks on it. */
@@ -53,29 +47,15 @@ public final class Logging {
                 .setLevel(Level.INFO);
     }
 
-    /** Drops the lines of all other classes until the result is run. A filter, unlike a level, lets the code that logs warm up. */
-    public static Runnable muteAllBut(Class<?>... heard) {
-        List<String> names = Stream.of(heard).map(Class::getName).toList();
-        AtomicBoolean isMuted = new AtomicBoolean(true);
-        drop(event -> isMuted.get() && !names.contains(event.getLoggerName()));
-        return () -> isMuted.set(false);
-    }
-
-    /** Drops all lines from the event loops and workers of this Vert.x. */
-    static void mute(Vertx vertx) {
-        drop(event -> Context.isOnVertxThread()
-                && Vertx.currentContext() != null
-                && vertx.equals(Vertx.currentContext().owner()));
-    }
-
-    private static void drop(Predicate<ILoggingEvent> unwanted) {
+    /** Drops all lines. With a filter, unlike a level, the code that logs still runs, and so is trained. */
+    public static void mute() {
         Appender<ILoggingEvent> queue = ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME))
                 .iteratorForAppenders()
                 .next();
         queue.addFilter(new Filter<>() {
             @Override
             public FilterReply decide(ILoggingEvent event) {
-                return unwanted.test(event) ? FilterReply.DENY : FilterReply.NEUTRAL;
+                return FilterReply.DENY;
             }
         });
     }

@@ -1,7 +1,6 @@
 package io.kvorum.cli.server;
 
 import io.kvorum.cli.warmup.ClassArchiver;
-import io.kvorum.cli.warmup.StartupWarmUp;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.config.Address;
@@ -34,7 +33,6 @@ import java.security.Security;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -175,25 +173,7 @@ public final class NodeLauncher implements ServerLauncher {
         int eventLoops = Objects.requireNonNullElse(
                 config.node().eventLoops(),
                 EventLoops.suitedTo(Runtime.getRuntime().availableProcessors(), heapBytes));
-        if (!args.stopWhenReady()) {
-            warmUp(config, eventLoops, run);
-        }
-        return run.ended().isDone() ? run.await() : serve(loaded, args, eventLoops, run);
-    }
-
-    private static void warmUp(KvorumConfig config, int eventLoops, NodeRun run) {
-        Supplier<Vertx> scratchVertx = () -> {
-            Vertx vertx = newVertx(config.http().transport(), eventLoops);
-            // After an interrupted warm-up, its nodes may still be stopping while the real one starts.
-            Logging.mute(vertx);
-            return vertx;
-        };
-        Runnable unmute = Logging.muteAllBut(StartupWarmUp.class, NodeRun.class);
-        try {
-            new StartupWarmUp(config, eventLoops, scratchVertx, run.ended()).run();
-        } finally {
-            unmute.run();
-        }
+        return serve(loaded, args, eventLoops, run);
     }
 
     private static int serve(LoadedConfig loaded, ServerArgs args, int eventLoops, NodeRun run) {

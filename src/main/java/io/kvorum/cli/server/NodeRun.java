@@ -84,11 +84,6 @@ final class NodeRun {
         });
     }
 
-    /** Completes with the exit status. */
-    CompletableFuture<Integer> ended() {
-        return ended;
-    }
-
     /** Blocks until the run has ended, and returns its exit status. */
     int await() {
         try {

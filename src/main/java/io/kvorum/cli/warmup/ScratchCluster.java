@@ -14,7 +14,6 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.node.Node;
 import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.SecureEntropy;
-import io.kvorum.storage.EngineType;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -27,15 +26,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A throwaway cluster inside this JVM, on loopback. Its nodes have their own files and meters. They take only a random token and secret,
- * so a stray client or peer that reaches one of their ports is refused, and never has a write acknowledged.
+ * A throwaway cluster inside this JVM, on loopback. Its nodes take only a random token and secret, so a stray client or peer
+ * that reaches one of their ports is refused, and never has a write acknowledged.
  */
 final class ScratchCluster {
     /** One more than the replicas of a key, so that some requests are forwarded. */
@@ -43,25 +41,21 @@ final class ScratchCluster {
 
     private static final NodeTimers TIMERS = new NodeTimers(100, 10, 2_000, 0, 100);
 
-    /** Cold code is slow, and a timeout would end the warm-up. */
+    /** Cold code is slow, and a timeout would end the training. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Vertx vertx;
     private final Path directory;
-    private final EngineType engine;
-    private final int eventLoops;
     private final List<Integer> ports;
     private final String token = Tokens.create(new SecureEntropy());
     private final Node[] nodes = new Node[NODES];
 
     /** Writes the credentials into the directory. Blocks. Closing Vert.x stops the nodes. */
-    ScratchCluster(Vertx vertx, Path directory, EngineType engine, int eventLoops) throws IOException {
+    ScratchCluster(Vertx vertx, Path directory) throws IOException {
         this.vertx = vertx;
         this.directory = directory;
-        this.engine = engine;
-        this.eventLoops = eventLoops;
         this.ports = freePorts(NODES);
-        Account account = new Account("warm-up", Tokens.sha256(token), null, Rights.ALL, null, false, null);
+        Account account = new Account("training", Tokens.sha256(token), null, Rights.ALL, null, false, null);
         Files.writeString(directory.resolve("accounts.json"), AccountsCodec.encode(Accounts.NONE.with(account)));
         Files.writeString(directory.resolve("secret"), Tokens.create(new SecureEntropy()));
     }
@@ -95,8 +89,7 @@ final class ScratchCluster {
     }
 
     Future<?> start(int index) {
-        return Node.start(vertx, config(index), false, eventLoops, TIMERS)
-                .andThen(started -> nodes[index] = started.result());
+        return Node.start(vertx, config(index), false, 1, TIMERS).andThen(started -> nodes[index] = started.result());
     }
 
     Future<?> stop(int index) {
@@ -115,7 +108,7 @@ final class ScratchCluster {
         settings.put("node.id", id(index));
         settings.put("node.dataDir", directory.toAbsolutePath().toString());
         settings.put("http.port", ports.get(index).toString());
-        settings.put("cluster.name", "warm-up");
+        settings.put("cluster.name", "training");
         settings.put(
                 "cluster.peers",
                 IntStream.range(0, NODES)
@@ -125,8 +118,6 @@ final class ScratchCluster {
         settings.put("quorum.timeoutMs", "20000");
         settings.put("quorum.maxTimeoutMs", Long.toString(TIMEOUT.toMillis()));
         settings.put("quorum.peerTimeoutMs", "10000");
-        settings.put("storage.engine", engine.name().toLowerCase(Locale.ROOT));
-        settings.put("storage.cacheBytes", "16Mi");
         settings.put(
                 "access.accountsFile",
                 directory.resolve("accounts.json").toAbsolutePath().toString());
@@ -137,7 +128,7 @@ final class ScratchCluster {
     }
 
     private static String id(int index) {
-        return "warm-up-" + (index + 1);
+        return "training-" + (index + 1);
     }
 
     private String address(int index) {

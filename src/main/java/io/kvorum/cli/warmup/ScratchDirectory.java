@@ -9,9 +9,9 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A private directory that is removed after use. Its name is fixed, so the next use removes what a killed process has left. */
-public record ScratchDirectory(Path path) implements AutoCloseable {
+record ScratchDirectory(Path path) implements AutoCloseable {
     /** Creates it empty. The caller must hold a lock that keeps other processes from using it. */
-    public static ScratchDirectory create(Path path) throws IOException {
+    static ScratchDirectory create(Path path) throws IOException {
         ScratchDirectory directory = new ScratchDirectory(path);
         directory.close();
         Files.createDirectory(path);

@@ -1,5 +1,5 @@
 /**
- * Keeps an application's calls away from cold code. One run of sample calls, on a throwaway cluster, both warms up a restarted node's JVM
- * and trains the class archive.
+ * Trains a node's class archive with sample calls on a throwaway cluster, so that later starts warm up sooner. The scripts in
+ * {@code deploy} also run {@code ClassArchiver} from released jars, so its full name must not change.
  */
 package io.kvorum.cli.warmup;

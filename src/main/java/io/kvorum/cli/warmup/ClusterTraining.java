@@ -5,10 +5,10 @@ import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.RawClient;
 import io.kvorum.port.Clock;
 import io.kvorum.runtime.SystemClock;
-import io.kvorum.storage.EngineType;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * Takes a {@link ScratchCluster} through a rolling restart under {@link SampleCalls}, so that this JVM loads and compiles the code
  * of coordinators and replicas. It includes what a node does while a peer is down, and when that peer returns.
  */
-public final class WarmUpRun {
+public final class ClusterTraining {
     private static final int RESTARTED = ScratchCluster.NODES - 1;
 
     private final Clock clock = new SystemClock();
@@ -24,9 +24,9 @@ public final class WarmUpRun {
     private final ScratchCluster cluster;
 
     /** Blocks. The caller closes Vert.x afterwards, which stops the nodes, and then removes the directory. */
-    public WarmUpRun(Vertx vertx, ScratchDirectory directory, EngineType engine, int eventLoops) throws IOException {
+    public ClusterTraining(Vertx vertx, Path directory) throws IOException {
         this.vertx = vertx;
-        this.cluster = new ScratchCluster(vertx, directory.path(), engine, eventLoops);
+        this.cluster = new ScratchCluster(vertx, directory);
     }
 
     /**
