@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -157,6 +158,22 @@ public record BootstrapDecision(
                     .orElseGet(() -> new Wait(details(others), false));
         }
         return found(others, patient);
+    }
+
+    /**
+     * Refuses the directory of another cluster's only member. Other foreign directories lack a quorum, but this one would
+     * answer clients from its own keys.
+     *
+     * @param isEmpty whether the node holds no records
+     */
+    public Optional<Step> refuseForeignDisk(Collection<ProbeResult> seen, boolean isEmpty) {
+        return new SeedClusters(this, seen)
+                .claimant(isEmpty)
+                .map(seed -> new Refuse(
+                        "The data directory belongs to a different cluster than the node at " + seed.address()
+                                + ", whose cluster already has a " + self.id()
+                                + ". Correct cluster.peers or cluster.join, mount the node's own disk, or start it with an empty --data-dir."
+                                + " To migrate the old keys, use \"kvorum export\" and \"kvorum import\""));
     }
 
     /**

@@ -28,4 +28,16 @@ public record PeerIdentity(
                 ? ClusterId.of(own).isPresent() || ClusterId.isNewlyFounded(own)
                 : ClusterId.mayDiffer(own, clusterId) && !incarnations.isOwn(knows);
     }
+
+    /**
+     * For a node that {@link #needsCheck}: whether it remembers another directory in this node's place, and this node has
+     * heard of one in its place too. Nodes that have started over have never heard their survivor.
+     */
+    public boolean hasMetNamesakes(Incarnations incarnations) {
+        String known = incarnations.knownText(node);
+        return knows != null
+                && !incarnations.isOwn(knows)
+                && known != null
+                && !Incarnation.isSameStart(incarnation, known);
+    }
 }

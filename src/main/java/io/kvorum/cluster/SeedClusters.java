@@ -4,6 +4,7 @@ import io.kvorum.text.NodeNames;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,8 +47,33 @@ final class SeedClusters {
             return false;
         }
         return hasCluster
-                ? ClusterId.mayDiffer(node.stored(), one.topology()) && !(isExpected(one) && leadsHere(one.topology()))
+                ? ClusterId.mayDiffer(node.stored(), one.topology())
+                        && (isRival(one) || !(isExpected(one) && leadsHere(one.topology())))
                 : seeds.stream().anyMatch(seed -> ClusterId.mayDiffer(seed.topology(), one.topology()));
+    }
+
+    private boolean isRival(ProbeResult one) {
+        return new Lineage(node.self().id(), node.stored()).excludes(new Lineage(one.node(), one.topology()));
+    }
+
+    /**
+     * A seed whose cluster has had another directory under the id of this node, which is alone in its own list. One peer
+     * is not enough, because that peer may be the one on the wrong disk.
+     */
+    Optional<ProbeResult> claimant(boolean isEmpty) {
+        String self = node.self().id();
+        if (node.stored() == null || !node.stored().hasOnly(self)) {
+            return Optional.empty();
+        }
+        Lineage own = new Lineage(self, node.stored());
+        List<ProbeResult> claimants = seeds.stream()
+                .filter(seed -> new Lineage(seed.node(), seed.topology()).hasNamesakeOf(own)
+                        && leadsHere(seed.topology())
+                        && (!isEmpty || isRival(seed)))
+                .toList();
+        return claimants.stream()
+                .filter(seed -> claimants.size() > 1 || seed.address().equals(node.join()))
+                .findFirst();
     }
 
     /** Whether this node probed the address for that very id. A join address names no id, and so proves nothing. */

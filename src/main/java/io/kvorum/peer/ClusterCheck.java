@@ -1,6 +1,7 @@
 package io.kvorum.peer;
 
 import io.kvorum.cluster.ClusterId;
+import io.kvorum.cluster.Lineage;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.PeerIdentity;
 import io.kvorum.cluster.ProbeResult;
@@ -17,11 +18,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Keeps a wrong address from merging two clusters, even if their names and node ids are equal.
+ * Keeps a wrong address or disk from merging two clusters, even if their names and node ids are equal.
  *
  * <p>Different {@link ClusterId}s do not prove two clusters: founders differ at first, and so does a survivor from the
  * empty nodes that started over without it. Such nodes lead to each other by their own member lists or peers. A
- * wrong address leads only one way, so this class probes the way back. Used on the coordinator's loop.
+ * wrong address leads only one way, so this class probes the way back. A wrong disk leads both ways, and is told by its
+ * {@link Lineage}. Used on the coordinator's loop.
  */
 public final class ClusterCheck {
     private final Wire wire;
@@ -67,10 +69,21 @@ public final class ClusterCheck {
                     throw refusal(differentClusters(found) + ". Correct the address in cluster.peers or cluster.join,"
                             + " or remove the member that has it with \"kvorum cluster leave\"");
                 }
+                requireNoForeignDisk(peer, found);
                 requireSameConflicts(found);
                 return null;
             });
         });
+    }
+
+    /** Neither side can tell which of them is wrong, so both keep running. */
+    private void requireNoForeignDisk(PeerIdentity peer, ProbeResult found) {
+        // Incarnations cover a cluster that stopped before all its members had written their entries.
+        if (peer.hasMetNamesakes(members.incarnationMonitor().incarnations())
+                || new Lineage(settings.self(), topology()).excludes(new Lineage(found.node(), found.topology()))) {
+            throw refusal(differentClusters(found) + ". One of them runs on another cluster's data directory."
+                    + " Restart that node on its own disk, or with an empty --data-dir");
+        }
     }
 
     /** Nodes that started over with a forgotten setting would otherwise drop the siblings of their survivor. */

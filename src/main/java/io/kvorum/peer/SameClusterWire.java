@@ -36,10 +36,18 @@ public final class SameClusterWire implements Wire {
 
     @Override
     public Future<Reply> call(Call call) {
-        return wire.call(call).compose(reply -> checked(call.address(), reply));
+        return wire.call(call).compose(reply -> checked(call, reply));
     }
 
-    private Future<Reply> checked(String address, Reply reply) {
+    /** A seed's objection to this node's settings would fail the start, which another cluster must not be able to do. */
+    private boolean isFromForeignSeed(Call call, Reply reply) {
+        String theirs = reply.header(ClusterId.HEADER);
+        return !call.headers().containsKey(InternalHeaders.RECEIVER)
+                && theirs != null
+                && !ClusterId.of(topology.get()).orElse(theirs).equals(theirs);
+    }
+
+    private Future<Reply> checked(Call call, Reply reply) {
         boolean isSuccess = reply.status() / 100 == 2;
         // A node that states an id has checked this node before it served the call.
         if ((isSuccess && reply.header(ClusterId.HEADER) != null) || !PeerHttp.isFromNode(reply)) {
@@ -47,11 +55,11 @@ public final class SameClusterWire implements Wire {
         }
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {
             KvorumException problem = PeerHttp.problem(reply);
-            return problem.facts().containsKey(ClusterId.ATTRIBUTE)
+            return problem.facts().containsKey(ClusterId.ATTRIBUTE) || isFromForeignSeed(call, reply)
                     ? Future.failedFuture(new ConnectException(problem.getMessage()))
                     : Future.succeededFuture(reply);
         }
-        PeerIdentity peer = InternalHeaders.identity(reply::header, address);
+        PeerIdentity peer = InternalHeaders.identity(reply::header, call.address());
         if (!peer.needsCheck(topology.get(), incarnations.get())) {
             return Future.succeededFuture(reply);
         }

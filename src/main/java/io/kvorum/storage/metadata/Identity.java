@@ -104,7 +104,9 @@ public record Identity(String node, String cluster, String actor, int level, Str
                     Kind.WRONG_CLUSTER,
                     file + " says that this directory belongs to cluster \"" + cluster + "\", not \""
                             + settings.clusterName()
-                            + "\". Set cluster.name to \"" + cluster + "\", or use another data directory");
+                            + "\". If this is the original node, correct cluster.name; a cluster cannot be renamed."
+                            + " Never start a cloned disk under the old name, because it would take the original's place."
+                            + " To copy a cluster, start with empty data directories, and use \"kvorum backup\" and \"kvorum restore\"");
         }
     }
 

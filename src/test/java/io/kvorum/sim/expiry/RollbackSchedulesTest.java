@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.bus.StorageMessages;
+import io.kvorum.cluster.Member;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.metadata.SealedJson;
@@ -443,7 +445,11 @@ class RollbackSchedulesTest {
         script.delete("other");
         script.within(90, "a purge in the new cluster", () -> script.isPurged("other"));
 
+        // The copy is another cluster's disk, which stays out until the operator adds it as a new member.
+        script.remove(script.b);
         rollBack(script.b, files);
+        script.ask(
+                script.a, new CoordinatorMessages.Join(new Member(script.b.id(), SimSettings.address(script.b.id()))));
         script.startAll();
 
         assertThat(script.copies("kept")).isNotEmpty();

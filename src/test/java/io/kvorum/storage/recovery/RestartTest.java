@@ -181,6 +181,7 @@ class RestartTest {
                 .refused();
         assertThat(refusal.kind()).isEqualTo(Kind.WRONG_CLUSTER);
         assertThat(refusal).hasMessageContaining("kvorum").hasMessageContaining("other");
+        assertThat(refusal).hasMessageContainingAll("Never start a cloned disk", "kvorum restore");
     }
 
     @Test
