@@ -59,6 +59,11 @@ public final class StatedConflicts {
         return agreedBeside(node).or(() -> Optional.ofNullable(byNode.get(node)));
     }
 
+    /** The policy for a node with records but without the setting: the one that it stated, or else that of the others. */
+    public Optional<ConflictPolicy> toResume(String node) {
+        return Optional.ofNullable(byNode.get(node)).or(() -> agreedBeside(node));
+    }
+
     /** Refuses, with MEMBER_CONFLICT, a newcomer that differs from members that agree. */
     public void requireFit(String newcomer, ConflictPolicy policyOrNull) {
         ConflictPolicy agreed = agreedBeside(newcomer).orElse(null);

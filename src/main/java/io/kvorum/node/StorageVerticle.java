@@ -91,7 +91,7 @@ final class StorageVerticle extends VerticleBase {
                 storeThread != null ? storeThread::execute : task -> context.runOnContext(now -> task.run());
         Scheduler scheduler = storeThread != null ? storeThread : new VertxScheduler(vertx, context, clock);
         background = new DiskThread("kvorum-disk-" + settings.nodeId(), owner);
-        readers = DiskThread.pool("kvorum-reader-" + settings.nodeId(), READERS, owner);
+        readers = DiskThread.pool("kvorum-reader-" + settings.nodeId(), storeThread == null ? 1 : READERS, owner);
         Disk opened = disk.apply(VertxNetty.eventLoop(context), owner);
         StoragePorts ports = new StoragePorts(opened, background, clock, scheduler, entropy, tables, readers);
         return onStore(() -> open(ports)).onSuccess(this::serve).onFailure(failure -> endThreads());

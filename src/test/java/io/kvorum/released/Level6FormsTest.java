@@ -147,7 +147,7 @@ class Level6FormsTest {
     @Test
     void the_purge_horizon_of_the_release_is_read() throws IOException {
         Map<String, byte[]> files = PURGED.filesOf("node1");
-        PurgeHorizon horizon = PurgeFiles.recover(FaultyDisk.holding(files), 0, Assertions::fail);
+        PurgeHorizon horizon = PurgeFiles.recover(FaultyDisk.holding(files), PurgeHorizon.NONE, Assertions::fail);
         assertThat(horizon.tombstonesMillis())
                 .isPositive()
                 .isEqualTo(new JsonObject(text(files.get("purged.json"))).getLong("tombstonesMillis"));

@@ -119,7 +119,7 @@ public final class Discovery {
                 stored.incarnations().ownText(),
                 stored.levels().own().speaks(),
                 stored.topology(),
-                config.cluster().peers(),
+                stored.peers(),
                 config.cluster().join(),
                 config.cluster().founders() == Founders.ALL);
         view.readGate().unconfirmed();
@@ -244,7 +244,8 @@ public final class Discovery {
         }
         rounds++;
         lastSeen = seen;
-        BootstrapDecision.Step step = decision.next(seen, millisSince(begunNanos) < patienceMillis(seen));
+        BootstrapDecision.Step step = decision.refuseForeignDisk(seen, isEmpty)
+                .orElseGet(() -> decision.next(seen, millisSince(begunNanos) < patienceMillis(seen)));
         twinSeen &= step instanceof BootstrapDecision.Twin;
         if (step instanceof BootstrapDecision.Start start) {
             settleConflicts(step, seen);

@@ -1,8 +1,13 @@
 package io.kvorum.node.state;
 
+import io.kvorum.cluster.MemberEntry;
+import io.kvorum.cluster.StatedConflicts;
+import io.kvorum.cluster.Topology;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.version.ConflictPolicy;
 import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +36,7 @@ public final class ConflictSetting {
 
     /** Applies what the directory records. Call this before recovery, which merges records by the policy. Blocks. */
     public void read(StateDirectory directory) throws IOException {
-        if (!directory.exists(StateFile.SIBLINGS)) {
+        if (!directory.exists(StateFile.SIBLINGS) && !listStatesSiblings(directory)) {
             return;
         }
         if (!config.isConflictsGiven()) {
@@ -43,12 +48,29 @@ public final class ConflictSetting {
         }
     }
 
+    /** A missing file alone must not select {@code lww}, which would drop the siblings on all replicas. */
+    private boolean listStatesSiblings(StateDirectory directory) throws IOException {
+        return directory
+                .peek(StateFile.TOPOLOGY)
+                .flatMap(list -> StatedConflicts.of(list).toResume(config.node().id()))
+                .filter(ConflictPolicy.SIBLINGS::equals)
+                .isPresent();
+    }
+
     /** Takes the policy of the cluster, unless one is configured. Call this only while the node has no records. */
     public void adopt(ConflictPolicy ofCluster) {
         if (!config.isConflictsGiven() && policy() != ofCluster) {
             config = config.withDefaultConflicts(ofCluster);
             LOG.info("Using conflicts={}, like the other members", ofCluster.configName());
         }
+    }
+
+    /** Corrects what this node has stated in the list. After a change to {@code lww}, a quick restart would otherwise undo it. */
+    Topology restate(Topology list) {
+        String id = config.node().id();
+        Map<String, String> attributes = new TreeMap<>(list.attributesOf(id));
+        attributes.replace(MemberEntry.CONFLICTS, policy().configName());
+        return list.isNode(id) ? list.describe(id, attributes) : list;
     }
 
     /** Records the policy in force. A node with a full disk still starts if its configuration names the policy. Blocks. */

@@ -49,7 +49,12 @@ public final class StartingFiles {
             settled = check.assumedSettled(!directory.setAside().isEmpty());
             directory.write(StateFile.SETTLED, settled);
         }
-        Placement before = directory.read(StateFile.PLACEMENT).orElse(null);
+        if (stored.lostRecords() && !check.wasAlwaysAlone(settled) && mayHoldPurgedValues(stored, config)) {
+            // The lost records may have been tombstones that the other replicas have purged since.
+            incarnations = incarnations.withQuarantine(true);
+            directory.tryWrite(StateFile.INCARNATIONS, incarnations);
+        }
+        Placement before = formerPlacement(stored);
         boolean mayChange = check.holdsAllOrNothing(settled);
         QuorumSpec quorum = config.quorum().spec().withN(n(config, start, before, mayChange));
         Placement placement = new Placement(quorum.n(), config.cluster().vnodes());
@@ -64,7 +69,7 @@ public final class StartingFiles {
                     quorum.text());
         }
         return new StartingState(
-                start.topology(),
+                stored.conflicts().restate(start.topology()),
                 settled,
                 quorum,
                 incarnations,
@@ -77,6 +82,17 @@ public final class StartingFiles {
                 check.wasAlwaysAlone(settled),
                 check.forgotStarts(),
                 List.copyOf(directory.setAside()));
+    }
+
+    private static boolean mayHoldPurgedValues(StoredState stored, KvorumConfig config) {
+        return !stored.isEmpty() && config.tombstones().keepSeconds() > 0;
+    }
+
+    /** Returns null if unknown. The voter state has a copy, so that one lost file does not replace the cluster's N by a default. */
+    private static Placement formerPlacement(StoredState stored) throws IOException {
+        return stored.directory()
+                .read(StateFile.PLACEMENT)
+                .orElse(stored.voter() == null ? null : stored.voter().placement());
     }
 
     /**
@@ -177,7 +193,7 @@ public final class StartingFiles {
     private static Incarnations markIfRejoining(
             StoredState stored, Topology ofFilesOrNull, BootstrapDecision.Start start, KvorumConfig config)
             throws IOException {
-        if (ofFilesOrNull == null || stored.isEmpty() || config.tombstones().keepSeconds() == 0) {
+        if (ofFilesOrNull == null || !mayHoldPurgedValues(stored, config)) {
             return stored.incarnations();
         }
         Rejoin rejoin = new Rejoin(config.node().id(), ofFilesOrNull, start.topology());

@@ -1,15 +1,18 @@
 package io.kvorum.node.state;
 
 import io.kvorum.cluster.BootstrapDecision;
+import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Member;
 import io.kvorum.cluster.Topology;
 import io.kvorum.config.ClusterConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.StorageException;
 import io.kvorum.text.NodeNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +31,7 @@ final class StartingTopology {
      *
      * @param address this node's advertised address
      * @return null if the disk has no member list
-     * @throws io.kvorum.storage.StorageException if the list on disk is damaged
+     * @throws StorageException if the list on disk is damaged
      */
     static Topology read(StateDirectory directory, KvorumConfig config, String address) throws IOException {
         List<Member> configured = configured(config, address);
@@ -58,6 +61,47 @@ final class StartingTopology {
                     self.id());
         }
         return topology;
+    }
+
+    /**
+     * Returns the peers among which the node looks for its cluster. A member that has lost its list, and has no
+     * configured seeds, takes them from the settled list. It would otherwise serve its keys as a cluster of one.
+     *
+     * @throws StorageException CORRUPT if the node has known other members, and has no address of any
+     */
+    static List<Member> peers(StateDirectory directory, KvorumConfig config) throws IOException {
+        ClusterConfig cluster = config.cluster();
+        if (directory.exists(StateFile.TOPOLOGY)
+                || cluster.join() != null
+                || !cluster.peers().isEmpty()) {
+            return cluster.peers();
+        }
+        Set<String> known = directory
+                .peek(StateFile.INCARNATIONS)
+                .map(Incarnations::knownNodes)
+                .orElse(Set.of());
+        Topology settled = directory.peek(StateFile.SETTLED).orElse(Topology.NONE);
+        List<Member> others = settled.nodes().stream()
+                .filter(node -> !node.id().equals(config.node().id()))
+                .toList();
+        if (known.isEmpty()
+                || (others.isEmpty()
+                        && known.stream().allMatch(id -> settled.lastKnown(id).isPresent()))) {
+            return List.of();
+        }
+        if (others.isEmpty()) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    StateFile.TOPOLOGY.name() + " is missing, but this node has been in a cluster with "
+                            + NodeNames.format(known)
+                            + ". Start it with --join <member>. If no other member is left, delete "
+                            + StateFile.INCARNATIONS.name() + " to run it alone");
+        }
+        LOG.warn(
+                "{} is missing, so this node will get the member list from {}. If their addresses have changed, use --join <member>",
+                StateFile.TOPOLOGY.name(),
+                NodeNames.format(others.stream().map(Member::id).toList()));
+        return others;
     }
 
     /**

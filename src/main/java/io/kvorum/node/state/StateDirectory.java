@@ -45,11 +45,8 @@ public final class StateDirectory {
      * @throws StorageException CORRUPT if it is damaged and the node must not continue
      */
     <T> Optional<T> read(StateFile<T> file) throws IOException {
-        if (!exists(file)) {
-            return Optional.empty();
-        }
-        try (InputStream in = disk.read(file.name())) {
-            return Optional.of(file.decoder().decode(in.readAllBytes()));
+        try {
+            return decode(file);
         } catch (MalformedRecordException e) {
             String damage = file.name() + " is corrupt";
             if (file.onDamage() == StateFile.OnDamage.WARN) {
@@ -58,6 +55,24 @@ public final class StateDirectory {
                 refuseOrSetAside(file, damage + " (" + e.getMessage() + ")", e);
             }
             return Optional.empty();
+        }
+    }
+
+    /** Returns empty if the file is missing or damaged, and leaves it to {@link #read} to act on that. */
+    <T> Optional<T> peek(StateFile<T> file) throws IOException {
+        try {
+            return decode(file);
+        } catch (MalformedRecordException e) {
+            return Optional.empty();
+        }
+    }
+
+    private <T> Optional<T> decode(StateFile<T> file) throws IOException, MalformedRecordException {
+        if (!exists(file)) {
+            return Optional.empty();
+        }
+        try (InputStream in = disk.read(file.name())) {
+            return Optional.of(file.decoder().decode(in.readAllBytes()));
         }
     }
 

@@ -24,9 +24,8 @@ import java.util.function.Function;
 public record StateFile<T>(
         String name, Function<T, byte[]> encoder, Decoder<T> decoder, OnDamage onDamage, String withoutIt) {
     /** The last known member list. */
-    public static final StateFile<Topology> TOPOLOGY = memberList(
-            "cluster.json",
-            "The node will then get the member list from its peers. If no peers are configured, use --join <member>");
+    public static final StateFile<Topology> TOPOLOGY =
+            memberList("cluster.json", "The node will then get the member list from the other members");
 
     /**
      * The last topology for which this node held all its key ranges. It is written before the node learns of any
@@ -70,7 +69,7 @@ public record StateFile<T>(
             "placement.json",
             StateFile::encode,
             StateFile::placement,
-            "The node will use quorum.n and cluster.vnodes from its configuration");
+            "The node will use quorum.n and cluster.vnodes from its configuration. Without quorum.n, it keeps its former N");
 
     /** Exists while the node keeps siblings. Its content is only for people, so no damage can make a node drop them. */
     static final StateFile<ConflictPolicy> SIBLINGS = dispensable(

@@ -4,6 +4,7 @@ import io.kvorum.cluster.Applicant;
 import io.kvorum.cluster.Incarnation;
 import io.kvorum.cluster.Incarnations;
 import io.kvorum.cluster.Levels;
+import io.kvorum.cluster.Member;
 import io.kvorum.cluster.SpokenLevels;
 import io.kvorum.cluster.Topology;
 import io.kvorum.cluster.VoterState;
@@ -12,6 +13,7 @@ import io.kvorum.node.storage.StorageService;
 import io.kvorum.port.Entropy;
 import io.kvorum.storage.EngineType;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param directory the directory from which the state was read
  * @param conflicts the conflict policy, which an empty node may yet adopt from its cluster
  * @param topology the last known member list, with the addresses from the configuration; null if there is none
+ * @param peers the configured peers, or the former ones of a node that has neither seeds nor a member list
  * @param voter the node's state as a Paxos voter; null if it is a new voter
  * @param incarnations this node's incarnation, including the current start, and those that it knows of other nodes
  * @param levels the protocol levels that this node supports and uses, and those that it knows of other nodes
@@ -32,6 +35,7 @@ public record StoredState(
         StateDirectory directory,
         ConflictSetting conflicts,
         Topology topology,
+        List<Member> peers,
         VoterState voter,
         Incarnations incarnations,
         Levels levels,
@@ -59,6 +63,7 @@ public record StoredState(
                 directory,
                 conflicts,
                 StartingTopology.read(directory, config, address),
+                StartingTopology.peers(directory, config),
                 readVoter(directory, recovered.lostRecords()),
                 countStart(directory, entropy),
                 readLevels(directory, config, recovered.build().highest().number(), recovered.level()),

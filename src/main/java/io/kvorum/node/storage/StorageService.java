@@ -88,6 +88,7 @@ public final class StorageService {
         this.journal = new MemberJournal(engine, ports);
         this.bulk = new BulkThrottle(engine.capacity()::isLagging, clock, ports.scheduler());
         this.handlers = handlers();
+        metadata.syncMark().start();
     }
 
     /**
@@ -473,6 +474,6 @@ public final class StorageService {
     /** Makes pending writes durable, takes a final snapshot, and writes the clean-shutdown marker. */
     public Future<Void> close() {
         ballast.stop();
-        return future(engine::close);
+        return future(done -> engine.close(outcome -> metadata.syncMark().stop(() -> done.accept(outcome))));
     }
 }

@@ -7,9 +7,12 @@ import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.metadata.PurgeFiles;
 import io.kvorum.storage.metadata.SetAsideFiles;
 import io.kvorum.storage.metadata.SmallFiles;
+import io.kvorum.storage.metadata.SyncMark;
+import io.kvorum.storage.metadata.SyncMarkKeeper;
 import io.kvorum.storage.recovery.Recovery;
 import io.kvorum.storage.space.SpaceGuard;
 import io.kvorum.storage.space.TableGuard;
+import io.kvorum.storage.wal.SegmentWriter;
 import io.kvorum.storage.wal.Wal;
 import io.kvorum.version.Build;
 import io.kvorum.version.Level;
@@ -34,6 +37,7 @@ public final class Metadata {
     private final PromiseFloor promiseFloor;
     private final PurgeFiles purgeFiles;
     private final SetAsideFiles setAsideFiles;
+    private final SyncMarkKeeper syncMark;
     private final boolean lostRecords;
     /** The identity that is on disk or is being written. */
     private Identity identity;
@@ -56,6 +60,11 @@ public final class Metadata {
         this.promiseFloor = new PromiseFloor(files, recovered.promiseFloorMillis());
         this.purgeFiles = new PurgeFiles(files, promiseFloor, recovered.purged());
         this.setAsideFiles = new SetAsideFiles(ports, files, listener::notice);
+        SegmentWriter writer = recovered.writer();
+        this.syncMark = new SyncMarkKeeper(
+                ports,
+                () -> new SyncMark(writer.syncedCommit(), promiseFloor.durableMillis(), purgeFiles.own()),
+                wal::fail);
         this.lostRecords = recovered.lostRecords();
         this.identity = recovered.identity();
     }
@@ -67,6 +76,10 @@ public final class Metadata {
 
     PromiseFloor promiseFloor() {
         return promiseFloor;
+    }
+
+    public SyncMarkKeeper syncMark() {
+        return syncMark;
     }
 
     public PurgeFiles purgeFiles() {

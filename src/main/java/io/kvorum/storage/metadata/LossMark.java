@@ -4,7 +4,7 @@ import io.kvorum.port.Disk;
 import java.io.IOException;
 
 /**
- * The marker of a salvage that skipped records, {@code lost.json}. A salvaged directory looks intact, so the marker is
+ * The marker of a recovery that lost records, {@code lost.json}. The repaired directory looks intact, so the marker is
  * written first. It stays until another file records that this node lacks data that the other replicas have. Only the
  * file's existence matters.
  */
@@ -16,7 +16,7 @@ public final class LossMark {
     /**
      * Writes the marker.
      *
-     * @param salvagedMillis the wall clock time of the salvage, as in the names of the damaged files that are kept
+     * @param salvagedMillis the wall clock time of the recovery, as in the names of the damaged files that are kept
      */
     public static void write(Disk disk, long salvagedMillis) throws IOException {
         byte[] line = new SealedJson().put("salvagedMillis", salvagedMillis).seal();

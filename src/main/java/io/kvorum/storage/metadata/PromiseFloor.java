@@ -26,21 +26,28 @@ public final class PromiseFloor {
         this.durableMillis = recoveredMillis;
     }
 
-    /** Reads the floor at startup, and rewrites the file if it is damaged. Returns 0 if the file does not exist. */
-    public static long recover(Disk disk, Clock clock, Consumer<String> notices) throws IOException {
-        if (!disk.exists(FILE)) {
+    /**
+     * Reads the floor at startup, and rewrites the file if it is damaged or lost.
+     *
+     * @param knownMillis a floor that the file once held, or 0 if it may never have existed
+     */
+    public static long recover(Disk disk, Clock clock, long knownMillis, Consumer<String> notices) throws IOException {
+        String problem = "missing";
+        if (disk.exists(FILE)) {
+            try {
+                return SealedJson.parse(Identity.content(disk, FILE)).number(MILLIS);
+            } catch (MalformedRecordException e) {
+                problem = "corrupt";
+            }
+        } else if (knownMillis == 0) {
             return 0;
         }
-        try {
-            return SealedJson.parse(Identity.content(disk, FILE)).number(MILLIS);
-        } catch (MalformedRecordException e) {
-            // The lost floor was in the past, and a floor that is too high only makes proposers choose a later ballot.
-            long now = Math.max(0, clock.wallMillis());
-            Durable.replace(disk, FILE, line(now));
-            notices.accept(FILE + " was corrupt and has been rewritten. As a precaution, this node will reject any"
-                    + " conditional writes that began before it restarted. No action is needed");
-            return now;
-        }
+        // The lost floor was in the past, and a floor that is too high only makes proposers choose a later ballot.
+        long now = Math.max(knownMillis, clock.wallMillis());
+        Durable.replace(disk, FILE, line(now));
+        notices.accept(FILE + " was " + problem + " and has been rewritten. As a precaution, this node will reject any"
+                + " conditional writes that began before it restarted. No action is needed");
+        return now;
     }
 
     private static byte[] line(long millis) {
@@ -50,6 +57,11 @@ public final class PromiseFloor {
     /** The time up to which ballots are rejected, in milliseconds since 1970; 0 before the first purge. */
     public long millis() {
         return millis;
+    }
+
+    /** The floor that is known to be on disk. */
+    public long durableMillis() {
+        return durableMillis;
     }
 
     /**

@@ -38,20 +38,38 @@ public final class PurgeFiles {
     /**
      * Reads the purge horizon at startup.
      *
-     * @param sinceMillis the value of {@link PurgeHorizon#sinceMillis} if the file is missing or corrupt
+     * @param fallback the result if the file is missing or corrupt
      */
-    public static PurgeHorizon recover(Disk disk, long sinceMillis, Consumer<String> notices) throws IOException {
+    public static PurgeHorizon recover(Disk disk, PurgeHorizon fallback, Consumer<String> notices) throws IOException {
         try {
             if (disk.exists(FILE)) {
-                SealedJson json = SealedJson.parse(Identity.content(disk, FILE));
-                return new PurgeHorizon(
-                        json.number(SINCE), json.number(TOMBSTONES), json.has(RESERVED) ? json.number(RESERVED) : 0);
+                return decode(SealedJson.parse(Identity.content(disk, FILE)));
+            }
+            if (fallback.tombstonesMillis() > 0) {
+                notices.accept(
+                        FILE + " is missing, so the node uses the copy in " + SyncMark.FILE + ". No action is needed");
             }
         } catch (MalformedRecordException e) {
             notices.accept(FILE + " is corrupt (" + e.getMessage() + ")."
                     + " The next tombstone purge will rewrite the file, so no action is needed");
         }
-        return new PurgeHorizon(sinceMillis, 0, 0);
+        return fallback;
+    }
+
+    static PurgeHorizon decode(SealedJson json) throws MalformedRecordException {
+        return new PurgeHorizon(
+                json.number(SINCE), json.number(TOMBSTONES), json.has(RESERVED) ? json.number(RESERVED) : 0);
+    }
+
+    static SealedJson encode(PurgeHorizon horizon) {
+        SealedJson json =
+                new SealedJson().put(SINCE, horizon.sinceMillis()).put(TOMBSTONES, horizon.tombstonesMillis());
+        return horizon.reservedMillis() > 0 ? json.put(RESERVED, horizon.reservedMillis()) : json;
+    }
+
+    /** The horizon that belongs in the file. */
+    public PurgeHorizon own() {
+        return own;
     }
 
     public PurgeHorizon horizon() {
@@ -76,12 +94,7 @@ public final class PurgeFiles {
             done.accept(null);
             return;
         }
-        SealedJson json =
-                new SealedJson().put(SINCE, written.sinceMillis()).put(TOMBSTONES, written.tombstonesMillis());
-        if (written.reservedMillis() > 0) {
-            json.put(RESERVED, written.reservedMillis());
-        }
-        files.replace(FILE, json.seal(), failure -> {
+        files.replace(FILE, encode(written).seal(), failure -> {
             durable = failure == null ? written : durable;
             done.accept(failure);
         });

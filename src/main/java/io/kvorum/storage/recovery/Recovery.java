@@ -19,6 +19,7 @@ import io.kvorum.storage.metadata.LossMark;
 import io.kvorum.storage.metadata.PromiseFloor;
 import io.kvorum.storage.metadata.PurgeFiles;
 import io.kvorum.storage.metadata.PurgeHorizon;
+import io.kvorum.storage.metadata.SyncMark;
 import io.kvorum.storage.snapshot.ObsoleteFiles;
 import io.kvorum.storage.snapshot.SnapshotContent;
 import io.kvorum.storage.snapshot.SnapshotReader;
@@ -33,6 +34,7 @@ import io.kvorum.storage.wal.TailRepair;
 import io.kvorum.storage.wal.WalFormat;
 import io.kvorum.version.FastLine;
 import io.kvorum.version.HybridTimestamp;
+import io.kvorum.version.Level;
 import io.kvorum.version.MalformedRecordException;
 import io.kvorum.version.Record;
 import java.io.IOException;
@@ -80,6 +82,7 @@ public final class Recovery {
     private int highestSeen = 1;
 
     private CleanMarker marker;
+    private SyncMark synced;
     private List<Long> segments = List.of();
     private long bytesTotal;
     private long bytesDone;
@@ -239,6 +242,7 @@ public final class Recovery {
         boolean hasSnapshot = disk.exists(SnapshotWriter.FILE);
         readIdentity(hasSnapshot || !found.isEmpty());
         readMarker();
+        synced = SyncMark.read(disk, notices::add);
         starting = new StartingStore(ports, settings, skips, identity == null ? "" : identity.actor(), this::replay);
         if (hasSnapshot) {
             bytesTotal += disk.size(SnapshotWriter.FILE);
@@ -469,6 +473,25 @@ public final class Recovery {
         lastCommit = marker.lastCommit();
     }
 
+    /**
+     * Records a loss if the log ends before a commit that had been synced, which no power failure can cause. What is left
+     * is an earlier state of the node, so it can start as on old files.
+     *
+     * @return whether the log ends too early
+     */
+    private boolean recordLostEnd() throws IOException {
+        if (synced.commit() <= lastCommit) {
+            return false;
+        }
+        notices.add("The write-ahead log ends too early: " + missingCommits(synced.commit()) + " after "
+                + (lastScanned == null ? "its start" : "byte " + lastScanned.goodEnd() + " of " + lastScanned.name())
+                + ", so this node has lost acknowledged writes. Check its disk. The node will copy the writes from other"
+                + " replicas; if there are none, only a backup can restore them");
+        LossMark.write(disk, clock.wallMillis());
+        synced.withCommit(0).write(disk);
+        return true;
+    }
+
     private void finish() throws IOException {
         checkAgainstMarker();
         starting.prepareCommit();
@@ -478,7 +501,9 @@ public final class Recovery {
         }
         boolean salvaged = !skips.isEmpty() || !damagedFiles.isEmpty();
         boolean torn = lastScanned != null && lastScanned.damage() != null;
+        boolean lostEnd = recordLostEnd();
         boolean clean = !torn
+                && !lostEnd
                 && !skips.isSalvaging()
                 && marker != null
                 && identity != null
@@ -498,7 +523,7 @@ public final class Recovery {
         }
         SegmentWriter writer = salvaged
                 ? salvage.rewrite(store(), lastSegment(), lastCommit, notices::add)
-                : repairTail(now.level(), clean);
+                : repairTail(now.level(), clean, lostEnd);
         boolean rewritten = salvaged || commitEngine(writer);
         starting.dropOtherTables();
         starting.setAside().forEach(name -> notices.add("The corrupt RocksDB directory was renamed to " + name));
@@ -514,11 +539,17 @@ public final class Recovery {
                 rewritten ? writer.lastCommit() : snapshotCommit,
                 rewritten ? 0 : logBytes,
                 maxTimestamp,
-                PromiseFloor.recover(disk, clock, notices::add),
-                PurgeFiles.recover(disk, newSinceMillis(), notices::add),
+                PromiseFloor.recover(disk, clock, synced.floorMillis(), notices::add),
+                PurgeFiles.recover(disk, horizonWithoutFile(now.level()), notices::add),
                 SegmentWriter.usableBytes(disk),
                 LossMark.exists(disk),
                 notices);
+    }
+
+    /** Below the level that introduced the file, its absence is no loss. */
+    private PurgeHorizon horizonWithoutFile(int level) {
+        boolean hasCopy = level >= Level.RETRYABLE_WRITES.number() && !synced.equals(SyncMark.NONE);
+        return hasCopy ? synced.purged() : new PurgeHorizon(newSinceMillis(), 0, 0);
     }
 
     /**
@@ -569,11 +600,13 @@ public final class Recovery {
         return identity != null ? identity.withActor(actor) : Identity.of(settings, actor, highestSeen);
     }
 
-    private SegmentWriter repairTail(int level, boolean clean) throws IOException {
+    private SegmentWriter repairTail(int level, boolean clean, boolean lostEnd) throws IOException {
         TailRepair repair = new TailRepair(disk, clock, settings, level);
         SegmentWriter writer =
                 lastScanned == null ? repair.create(1, lastCommit) : repair.repair(lastScanned, lastCommit, clean);
-        notices.addAll(repair.notices());
+        if (!lostEnd) {
+            notices.addAll(repair.notices());
+        }
         ObsoleteFiles.deleteSegmentsBefore(disk, firstSegment, notices::add);
         return writer;
     }

@@ -66,7 +66,7 @@ public final class SegmentWriter {
     private long averageBytes;
 
     private long lastCommit;
-    private long syncedCommit;
+    private volatile long syncedCommit;
     private boolean hasBatches;
     private volatile Throwable broken;
 
@@ -431,6 +431,11 @@ public final class SegmentWriter {
     /** The number of the last batch written. */
     public long lastCommit() {
         return lastCommit;
+    }
+
+    /** The number of the last batch whose fsync has returned. Callable from any thread. */
+    public long syncedCommit() {
+        return syncedCommit;
     }
 
     /** Closes the file. Call {@link #finish} first, unless the writer has failed. */

@@ -45,6 +45,7 @@ class MemberListDamageTest {
                 files,
                 new ConflictSetting(KvorumConfig.defaults()),
                 stored,
+                List.of(),
                 null,
                 Incarnations.of(Incarnation.first(() -> 7)),
                 null,

@@ -29,6 +29,7 @@ import io.kvorum.testing.LoggedLines;
 import io.kvorum.testing.ManualClock;
 import io.kvorum.testing.Rings;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,7 @@ class StartingFilesTest {
                 directory,
                 new ConflictSetting(KvorumConfig.defaults()),
                 stored,
+                List.of(),
                 VOTER,
                 Incarnations.of(Incarnation.first(() -> 1)),
                 null,

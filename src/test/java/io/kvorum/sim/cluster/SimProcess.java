@@ -135,7 +135,7 @@ public final class SimProcess {
         reportsSickness = !tuning.equals(Tuning.NONE);
         storeThread = thread == null ? Runnable::run : thread;
         StoragePorts storagePorts = thread == null
-                ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop)
+                ? new StoragePorts(disk, loop, ports.clock(), loop, ports.entropy(), tables, loop.sideThread())
                 : new StoragePorts(
                         disk, thread.disk(), ports.clock(), thread, ports.entropy(), tables, thread.readers());
         try {
@@ -155,7 +155,7 @@ public final class SimProcess {
                             settings.memory().queueBytes(),
                             config.quorum().maxTimeoutMs());
                     ports.bus().serve(NodeBus.Part.STORAGE, thread == null ? opened::handle : queue::handle);
-                    return readState();
+                    return readState(settings.salvage());
                 })
                 .compose(found -> open())
                 .onSuccess(ready -> {
@@ -164,11 +164,11 @@ public final class SimProcess {
                 });
     }
 
-    private Future<Void> readState() {
+    private Future<Void> readState(boolean salvage) {
         Promise<Void> read = Promise.promise();
         loop.run(
                 () -> {
-                    StateDirectory directory = new StateDirectory(disk, clock, false);
+                    StateDirectory directory = new StateDirectory(disk, clock, salvage);
                     return StoredState.read(directory, ports.entropy(), conflicts, address, storage);
                 },
                 known -> {

@@ -106,7 +106,7 @@ public final class SimLoop implements Scheduler, Background {
 
     @Override
     public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
-        diskWork.add(() -> perform(work, succeeded, failed));
+        diskWork.add(() -> perform(work, succeeded, failed, this::hop));
         if (!diskBusy) {
             nextDiskWork();
         }
@@ -117,7 +117,19 @@ public final class SimLoop implements Scheduler, Background {
         return new Background() {
             @Override
             public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
-                time.after(diskNanos.getAsLong(), () -> SimLoop.this.run(() -> perform(work, succeeded, failed)));
+                time.after(
+                        diskNanos.getAsLong(),
+                        () -> SimLoop.this.run(() -> perform(work, succeeded, failed, SimLoop.this::hop)));
+            }
+        };
+    }
+
+    /** A thread beside the disk thread that takes no time, and so leaves the random choices of a seed as they are. */
+    public Background sideThread() {
+        return new Background() {
+            @Override
+            public <T> void run(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
+                later(() -> perform(work, succeeded, failed, () -> 0));
             }
         };
     }
@@ -136,17 +148,17 @@ public final class SimLoop implements Scheduler, Background {
                 }));
     }
 
-    private <T> void perform(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed) {
+    private <T> void perform(Work<T> work, Consumer<T> succeeded, Consumer<Throwable> failed, LongSupplier hop) {
         T result;
         try {
             result = work.call();
         } catch (PowerLoss off) {
             throw off;
         } catch (Exception e) {
-            time.after(hop(), () -> run(() -> failed.accept(e)));
+            time.after(hop.getAsLong(), () -> run(() -> failed.accept(e)));
             return;
         }
-        time.after(hop(), () -> run(() -> succeeded.accept(result)));
+        time.after(hop.getAsLong(), () -> run(() -> succeeded.accept(result)));
     }
 
     private long hop() {
