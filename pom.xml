@@ -570,6 +570,7 @@
                   <list.minutes>1</list.minutes>
                   <watch.minutes>1</watch.minutes>
                   <mistakes.minutes>1</mistakes.minutes>
+                  <damage.minutes>1</damage.minutes>
                   <move.minutes>2</move.minutes>
                   <conditional.minutes>3</conditional.minutes>
                   <ends.seeds>20</ends.seeds>

@@ -5,6 +5,7 @@ import java.util.List;
 /** The guards against an operator's mistakes. */
 final class MistakeMutants {
     private static final String CAREFUL = "the main simulation has one cluster and a careful operator";
+    private static final String INTACT = "the main simulation neither cuts nor deletes a file";
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
@@ -42,7 +43,22 @@ final class MistakeMutants {
                             "replication/quarantine/PurgeStatuses.java",
                             "status.neverHeard().containsAll(departed)",
                             "true")
-                    .caughtByTest("sim.mistakes.UndoSchedulesTest", CAREFUL));
+                    .caughtByTest("sim.mistakes.UndoSchedulesTest", CAREFUL),
+            Mutant.of("short-log-passes-as-torn", "A node whose log has lost synced commits serves and votes.")
+                    .in("storage/recovery/Recovery.java", "synced.commit() <= lastCommit", "true")
+                    .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", INTACT),
+            Mutant.of("short-log-skips-the-check", "A node whose log has lost purged tombstones spreads their values.")
+                    .in("node/state/StartingFiles.java", "withQuarantine(true)", "withQuarantine(false)")
+                    .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", INTACT),
+            Mutant.of("unsynced-commit-is-marked", "With a relaxed fsync, a power failure counts as a damaged log.")
+                    .in("storage/engine/Metadata.java", "writer.syncedCommit()", "writer.lastCommit()")
+                    .caughtByTest("sim.mistakes.DamagedFileSchedulesTest", "the main simulation syncs every write"),
+            Mutant.of("missing-file-selects-lww", "A node that has lost `siblings.json` drops its siblings.")
+                    .in("node/state/ConflictSetting.java", " && !listStatesSiblings(directory)", "")
+                    .caughtByTest("sim.mistakes.ConflictsSchedulesTest", INTACT),
+            Mutant.of("foreign-disk-passes-as-survivor", "A cluster merges with a node on another cluster's disk.")
+                    .in("peer/ClusterCheck.java", "requireNoForeignDisk(peer, found);", "")
+                    .caughtByTest("sim.mistakes.ForeignDiskSchedulesTest", CAREFUL));
 
     private MistakeMutants() {}
 }

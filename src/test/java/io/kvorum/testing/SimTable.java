@@ -71,7 +71,7 @@ public final class SimTable implements Table {
         try (InputStream stream = disk.read(file)) {
             byte[] content = stream.readAllBytes();
             ByteBuffer in = ByteBuffer.wrap(content);
-            if (in.getInt() != checksum(content)) {
+            if (content.length < Integer.BYTES || in.getInt() != checksum(content)) {
                 throw new DamagedTableException("its checksum does not match", null);
             }
             while (in.hasRemaining()) {

@@ -65,6 +65,7 @@ public final class SimNode {
     private boolean powerGoes;
     private boolean wanted;
     private boolean salvageNext;
+    private boolean alwaysSalvages;
     /** Bits were flipped on the disk, so a refusal to start is right. */
     private boolean damaged;
 
@@ -311,7 +312,7 @@ public final class SimNode {
         if (corrupt) {
             mustRefuse = false;
             cluster.coverage().count("corruption reported");
-            if (random.nextBoolean()) {
+            if (alwaysSalvages || random.nextBoolean()) {
                 cluster.coverage().count("salvaged");
                 salvageNext = true;
             } else {
@@ -493,6 +494,14 @@ public final class SimNode {
         if (!unnoticed) {
             cluster.putBack();
         }
+    }
+
+    /** The disk holds these files, which are salvaged if the node refuses them; only while the node is down. */
+    public void damage(Map<String, byte[]> files) {
+        cluster.trace("damage", id);
+        disk = FaultyDisk.holding(files);
+        damaged = true;
+        alwaysSalvages = true;
     }
 
     /** What the disk says of this node's life and the others'; null when it says nothing that can be read. */

@@ -11,6 +11,7 @@ import io.kvorum.request.ETags;
 import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
+import io.kvorum.request.WriteAnswer;
 import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
@@ -43,6 +44,7 @@ final class Application {
     private int acknowledged;
     private int reads;
     private int answered;
+    private long counted;
 
     /** What must be true of a key. */
     private static final class Key {
@@ -103,7 +105,7 @@ final class Application {
         return write(key, Value.text(value), options).onSuccess(done -> key.acknowledged.add(value));
     }
 
-    private Future<?> write(Key key, Value valueOrNull, RequestOptions options) {
+    private Future<WriteAnswer> write(Key key, Value valueOrNull, RequestOptions options) {
         writes++;
         return ask(new CoordinatorMessages.Write(new WriteRequest(key.name, valueOrNull, options, deadline(), false)))
                 .onSuccess(done -> acknowledged++);
@@ -120,6 +122,33 @@ final class Application {
             key.isDeleted = true;
         }
         return chosen.stream().map(key -> key.name).toList();
+    }
+
+    /** Adds to a counter, unless the cluster keeps siblings. */
+    void count() {
+        insist(this::add);
+    }
+
+    private Future<?> add() {
+        if (cluster.settings().policy() == ConflictPolicy.SIBLINGS) {
+            return Future.succeededFuture();
+        }
+        long before = counted;
+        return write(new Key("counter"), null, RequestOptions.NONE.with(RequestFields.ADD, 1L))
+                .onSuccess(answer -> {
+                    long sum = Long.parseLong(answer.versioned().last().value().asText());
+                    counted = Math.max(counted, sum);
+                    if (sum <= before) {
+                        cluster.broken(
+                                new Violation(Promise.LINEARIZABLE, name + " counted " + sum + " after " + before));
+                    }
+                });
+    }
+
+    /** Reads every key and adds to the counter, without waiting. The calls may fail, but no answer may be wrong. */
+    void probe() {
+        keys.forEach(key -> read(key, RequestOptions.NONE));
+        add();
     }
 
     /** Judges every key by a read of all its replicas, and requires that new keys can be written. */

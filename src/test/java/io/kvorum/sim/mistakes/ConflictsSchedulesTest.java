@@ -8,8 +8,11 @@ import io.kvorum.cluster.Member;
 import io.kvorum.testing.LoggedLines;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster keeps siblings, and its operator forgets to say so. */
 @Tag("medium")
@@ -26,6 +29,19 @@ class ConflictsSchedulesTest {
         List.of(1, 2, 3).forEach(number -> site.configure(number, "conflicts"));
         site.start(1, 2, 3, 4);
         site.application.verify();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"siblings.json", "cluster.json"})
+    void member_keeps_the_policy_without_one_of_its_files(String file) {
+        site.kill(3);
+        site.damage(3, file, FileDamage.DELETED, new Random(1));
+
+        site.boot(3, "conflicts");
+
+        site.verify();
+        assertThat(site.node(3).process().conflicts()).isEqualTo(ConflictPolicy.SIBLINGS);
+        assertThat(site.node(3).backup()).containsKey(file);
     }
 
     @Test

@@ -15,13 +15,16 @@ import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
 import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.storage.wal.WalFormat;
 import io.kvorum.version.ConflictPolicy;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -171,6 +174,49 @@ final class Site {
         kill(number);
         configure(number, changes);
         node(number).start();
+    }
+
+    /** Damages one file of a node that is down. */
+    void damage(int number, String file, FileDamage damage, Random random) {
+        Map<String, byte[]> files = node(number).backup();
+        files.compute(file, (same, content) -> damage.apply(Objects.requireNonNull(content, file), random));
+        node(number).damage(files);
+    }
+
+    /** The name of the node's newest log segment. */
+    String lastSegment(int number) {
+        return Collections.max(
+                node(number).disk().files().keySet(), Comparator.comparingLong(WalFormat::segmentNumber));
+    }
+
+    /** Lets the application probe the cluster for a few seconds. */
+    void probe() {
+        for (int millis : new int[] {100, 900, 3_000}) {
+            pass(millis);
+            application.probe();
+        }
+        pass(SimSettings.TIMEOUT_MILLIS);
+    }
+
+    /** Waits until all members serve, and judges all keys and the counter. */
+    void verify() {
+        awaitRest(PATIENCE_SECONDS);
+        application.verify();
+        application.count();
+        cluster.history().verify();
+    }
+
+    /** Whether the node has found, at any time, that it had lost data. */
+    boolean hasLostData(int number) {
+        return node(number)
+                        .process()
+                        .coordinator()
+                        .members()
+                        .incarnationMonitor()
+                        .incarnations()
+                        .own()
+                        .generation()
+                > 1;
     }
 
     /** Boots a node that must exit, and returns its reason. */

@@ -1,0 +1,46 @@
+package io.kvorum.sim;
+
+import io.kvorum.check.History;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.sim.mistakes.DamageRun;
+import io.kvorum.sim.runtime.SimTime;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Many seeds of {@link DamageRun}. {@link SeedTest} has the properties of {@code damage}. */
+class DamageSimulationTest {
+    private static final int SEEDS_OF_A_PROOF = 15;
+
+    @Test
+    @Tag("seeds")
+    void no_damage_to_one_directory_causes_a_wrong_answer_or_harms_another_node() {
+        new SeedTest("damage", DamageSimulationTest.class, 1, DamageSimulationTest::run).run(run -> {
+            if (run.seeds() >= SEEDS_OF_A_PROOF) {
+                run.coverage()
+                        .requireAll(
+                                "damaged wal.ndjson",
+                                "file CUT",
+                                "file EMPTIED",
+                                "file FLIPPED",
+                                "file DELETED",
+                                "directory swapped",
+                                "damage after a purge",
+                                "salvaged");
+            }
+        });
+    }
+
+    private static Simulation.Report run(long seed, Tuning tuning, Consumer<String> log) {
+        DamageRun run = new DamageRun(seed, tuning, log);
+        History.Counts counts = run.run();
+        SimTime time = run.cluster().time();
+        return new Simulation.Report(
+                seed,
+                time.traceHash(),
+                time.nowNanos(),
+                time.happened(),
+                counts,
+                run.cluster().coverage());
+    }
+}

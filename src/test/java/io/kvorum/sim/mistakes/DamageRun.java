@@ -1,0 +1,152 @@
+package io.kvorum.sim.mistakes;
+
+import io.kvorum.check.History;
+import io.kvorum.check.Violation;
+import io.kvorum.check.Violation.Promise;
+import io.kvorum.cluster.ClusterId;
+import io.kvorum.sim.cluster.SimCluster;
+import io.kvorum.sim.cluster.SimNode;
+import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.version.ConflictPolicy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Damages one node's directory a few times, or swaps it for another cluster's. Usually a second node has missed the last
+ * writes and a third is down, so that quorums depend on the damaged one. No answer may be wrong, and the cluster must
+ * recover with no more help than {@code --salvage} or the right disk.
+ */
+public final class DamageRun {
+    /** For this long after a write, a node may not notice that its log has lost it. */
+    static final int UNCOVERED_MILLIS = 5_000;
+
+    private static final int ROUNDS = 3;
+
+    private final Random random;
+    private final Site site;
+
+    public DamageRun(long seed, Tuning tuning, Consumer<String> log) {
+        // Neighbouring seeds begin with similar numbers.
+        random = new Random(new Random(seed).nextLong());
+        site = Site.create(3, 3, oneOf(List.of(ConflictPolicy.values())), seed, tuning.withAmpleMemory(), log);
+    }
+
+    public SimCluster cluster() {
+        return site.cluster;
+    }
+
+    /** Runs all rounds, and counts the application's calls. */
+    public History.Counts run() {
+        if (random.nextBoolean()) {
+            runOtherCluster();
+        }
+        site.found().verify();
+        if (random.nextInt(4) == 0) {
+            site.start(4);
+        }
+        Optional<String> id = ClusterId.of(site.list(1));
+        for (int round = 0; round < ROUNDS; round++) {
+            site.within(60, "the voters", () -> site.members().stream()
+                    .allMatch(at -> site.node(at).votes()));
+            List<Integer> nodes = new ArrayList<>(List.of(1, 2, 3));
+            Collections.shuffle(nodes, random);
+            round(nodes.get(0), nodes.get(1), nodes.get(2));
+            site.verify();
+            if (!id.equals(ClusterId.of(site.list(1)))) {
+                throw new Violation(Promise.NO_VALUE_OUT_OF_NOWHERE, "The cluster's id has changed");
+            }
+        }
+        return site.application.counts();
+    }
+
+    private void runOtherCluster() {
+        if (!site.neighbour().node(1).wasStarted()) {
+            site.neighbour().found().application.deleteSome();
+            site.neighbour().kill(1, 2, 3);
+        }
+    }
+
+    private void round(int victim, int laggard, int witness) {
+        if (random.nextInt(5) == 0) {
+            note("damage after a purge");
+            site.deleteAndPurge();
+        }
+        if (random.nextInt(4) > 0) {
+            site.kill(laggard);
+        }
+        site.application.fill();
+        site.application.deleteSome();
+        site.application.count();
+        site.pass(UNCOVERED_MILLIS);
+        if (random.nextInt(4) > 0) {
+            site.kill(witness);
+        }
+        stop(victim);
+        site.node(laggard).start();
+        if (random.nextInt(6) == 0) {
+            swapDirectory(victim, witness);
+        } else {
+            damageFile(victim);
+            site.node(witness).start();
+        }
+    }
+
+    private void stop(int number) {
+        if (random.nextInt(3) == 0) {
+            site.node(number).stop();
+            site.within(30, "a clean stop", () -> !site.node(number).isRunning());
+        }
+        site.kill(number);
+    }
+
+    /** The node has few settings, so that it must rely on its files. */
+    private void damageFile(int victim) {
+        String file = random.nextInt(4) == 0
+                ? site.lastSegment(victim)
+                : oneOf(List.copyOf(site.node(victim).backup().keySet()));
+        FileDamage damage = oneOf(List.of(FileDamage.values()));
+        note("damaged " + file.replaceAll("-[0-9]+", ""));
+        note("file " + damage);
+        site.damage(victim, file, damage, random);
+        site.boot(
+                victim,
+                random.nextBoolean() ? new String[] {"conflicts"} : new String[] {"conflicts", "cluster.peers"});
+        if (random.nextInt(3) == 0) {
+            site.node(victim).crashInDiskWork(random.nextInt(60), true);
+            site.pass(1_000);
+            site.node(victim).disk().keepPower();
+            site.node(victim).start();
+        }
+        site.probe();
+    }
+
+    private void swapDirectory(int victim, int witness) {
+        note("directory swapped");
+        runOtherCluster();
+        SimNode node = site.node(victim);
+        Map<String, byte[]> own = node.backup();
+        node.damage(site.neighbour().node(victim).backup());
+        site.boot(victim);
+        site.probe();
+        site.node(witness).start();
+        site.probe();
+        site.application.count();
+        site.kill(victim);
+        node.damage(random.nextBoolean() ? own : Map.of());
+        node.start();
+    }
+
+    private void note(String event) {
+        cluster().coverage().count(event);
+        cluster().log(() -> "fault: " + event);
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
