@@ -162,7 +162,9 @@ final class HeldLock implements LockHandle {
         writtenMillis = sentMillis;
         endMillis = sentMillis + leaseMillis;
         needsHeartbeats = !sent.isExplicit();
-        renewalDueMillis = sentMillis + leaseMillis / 3;
+        // If the heartbeats outlast a long pause, the key's lease must too, so it is kept fresher.
+        boolean limitsPause = needsHeartbeats && heartbeats.silenceMillis() >= leaseMillis;
+        renewalDueMillis = sentMillis + leaseMillis / (limitsPause ? 5 : 3);
     }
 
     private Future<Void> changed(SharedStore.Read read, LockTerms sent) {

@@ -29,6 +29,9 @@ record ManagerSettings(
         LockTerms lockTerms,
         KvorumConfig node,
         List<String> allowedClasses) {
+    /** Long enough for a member to keep its locks through a pause of 15 seconds, see {@link HeartbeatLease}. */
+    static final Duration DEFAULT_MEMBER_TIMEOUT = Duration.ofSeconds(20);
+
     private static final String PROPERTY_PREFIX = "vertx.kvorum.";
     private static final String VARIABLE_PREFIX = "VERTX_KVORUM_";
     private static final List<String> NAMES =
@@ -93,7 +96,7 @@ record ManagerSettings(
                 options.batching(true).waitQueue(Math.max(MIN_WAIT_QUEUE, options.waitQueue())),
                 clusterName,
                 Objects.toString(json.getValue("host"), null),
-                duration(json, "memberTimeoutMs", Duration.ofSeconds(10), 5),
+                duration(json, "memberTimeoutMs", DEFAULT_MEMBER_TIMEOUT, 5),
                 duration(json, "joinTimeoutMs", Duration.ofMinutes(node == null ? 10 : 60), 60),
                 lockLease == null ? LockTerms.DEFAULT : LockTerms.explicit(lockLease.toMillis()),
                 node == null ? null : EmbeddedNode.config(node, System.getenv()),

@@ -64,8 +64,9 @@
  * each message that finds no consumer. {@code setLocalOnly} avoids that. Such messages share the reads, which stay
  * below 10,000 a second for the whole cluster.
  *
- * <p>A held lock costs a linearizable read and a conditional write every 7 seconds. If the store cannot keep up with
- * that, {@code isHeld()} turns false. One overloaded node kept 3,000 locks, but not 10,000.
+ * <p>A held lock costs a linearizable read and a conditional write every 4 seconds, or every 7 with a member timeout
+ * below the default. If the store cannot keep up with that, {@code isHeld()} turns false. At the slower pace, one
+ * overloaded node kept 3,000 locks, but not 10,000.
  *
  * <p>A member sends 256 calls at a time, and queues up to 250,000. If Kvorum stops answering, the queued ones fail
  * together.

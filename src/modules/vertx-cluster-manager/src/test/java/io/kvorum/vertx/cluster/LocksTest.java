@@ -55,6 +55,37 @@ class LocksTest {
         assertThat(world.runUntil(waiting::succeeded, 100)).isTrue();
     }
 
+    private SimMember joinWithDefaults() {
+        return cluster.join(ManagerSettings.DEFAULT_MEMBER_TIMEOUT.toMillis(), LockTerms.DEFAULT);
+    }
+
+    @Test
+    void by_default_a_pause_of_15_seconds_costs_no_lock_whenever_it_begins() {
+        SimMember pausing = joinWithDefaults();
+        HeldLock lock = take(pausing);
+        Future<String> lost = lock.lost();
+        Future<HeldLock> waiting = waitAt(rival);
+
+        for (long running = 1_000; running < 9_000; running += 300) {
+            pausing.pause(15_000);
+            world.pass(15_000 + running);
+        }
+
+        assertThat(lost.isComplete()).isFalse();
+        assertThat(lock.isHeld()).isTrue();
+        assertThat(waiting.isComplete()).isFalse();
+        cluster.assertNobodyLeft();
+    }
+
+    @Test
+    void by_default_a_dead_members_lock_is_free_within_25_seconds() {
+        SimMember dying = joinWithDefaults();
+        take(dying);
+        dying.isDead = true;
+
+        assertThat(millisUntilRivalHasIt()).isBetween(18_000L, 25_000L);
+    }
+
     @Test
     void a_short_outage_is_no_loss() {
         Future<String> lost = take(holder).lost();

@@ -21,6 +21,8 @@ final class Cluster extends ExternalResource {
                 UUID.randomUUID().toString(),
                 "host",
                 "127.0.0.1",
+                "memberTimeoutMs",
+                "10s",
                 "allowedClasses",
                 "io.vertx.tests.shareddata.*");
     }
