@@ -40,6 +40,7 @@ public final class ConfigFields {
             StorageConfig.ENGINE,
             StorageConfig.CACHE,
             StorageConfig.QUOTAS,
+            StorageConfig.MEMORY,
             WalConfig.FSYNC,
             WalConfig.FSYNC_INTERVAL,
             WalConfig.SEGMENT,

@@ -47,6 +47,10 @@ public final class IneffectiveSettings {
                     "records are kept in memory. To keep them on disk, set storage.engine to \"disk\"",
                     StorageConfig.CACHE),
             new Rule(
+                    config -> config.storage().engine() == EngineType.DISK,
+                    "records are kept on disk. To limit their cache, set storage.cacheBytes",
+                    StorageConfig.MEMORY),
+            new Rule(
                     config -> config.wal().fsync() != FsyncPolicy.INTERVAL,
                     "wal.fsync is not \"interval\"",
                     WalConfig.FSYNC_INTERVAL),

@@ -11,8 +11,9 @@ import java.util.Objects;
  * @param engine default memory, one of memory, disk; a node that starts with the other one converts its data directory
  * @param cacheBytes default none, 16777216..1099511627776; null when the node's memory decides
  * @param quotas default {}, at most 100 prefixes, each with a size or a percentage; as they were at startup
+ * @param memoryBytes default none, 1048576..1099511627776; null when the heap decides
  */
-public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quotas) {
+public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quotas, Long memoryBytes) {
 
     /** All records in memory. */
     public static final StorageConfig DEFAULT = new StorageConfig(EngineType.MEMORY, null);
@@ -38,9 +39,21 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
             "Storage limit per key prefix, in bytes or as a percentage of this node's capacity. Changes in the"
                     + " configuration file apply without a restart.");
 
+    static final ConfigField<Long> MEMORY = ConfigField.of(
+            "storage.memoryBytes",
+            new OptionalType<>(new IntegerType(Unit.BYTES, 1L << 20, 1L << 40)),
+            DEFAULT.memoryBytes(),
+            "Memory limit for the memory engine's records. It can only lower the default, which depends on the heap."
+                    + " Without it, an embedded node also stops growing while the heap is nearly full.");
+
     public StorageConfig {
         Objects.requireNonNull(engine, "engine");
         quotas = List.copyOf(quotas);
+    }
+
+    /** Creates a configuration with the default memory limit. */
+    public StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quotas) {
+        this(engine, cacheBytes, quotas, null);
     }
 
     /** Creates a configuration without quotas. */
@@ -49,10 +62,10 @@ public record StorageConfig(EngineType engine, Long cacheBytes, List<Quota> quot
     }
 
     static StorageConfig from(Settings settings) {
-        return new StorageConfig(settings.get(ENGINE), settings.get(CACHE), settings.get(QUOTAS));
+        return new StorageConfig(settings.get(ENGINE), settings.get(CACHE), settings.get(QUOTAS), settings.get(MEMORY));
     }
 
     void into(Settings settings) {
-        settings.put(ENGINE, engine).put(CACHE, cacheBytes).put(QUOTAS, quotas);
+        settings.put(ENGINE, engine).put(CACHE, cacheBytes).put(QUOTAS, quotas).put(MEMORY, memoryBytes);
     }
 }

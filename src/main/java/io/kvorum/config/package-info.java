@@ -48,6 +48,7 @@
  * <caption>Warnings</caption>
  * <tr><th>Setting</th><th>Has no effect</th></tr>
  * <tr><td>{@code storage.cacheBytes}</td><td>with the memory engine</td></tr>
+ * <tr><td>{@code storage.memoryBytes}</td><td>with the disk engine</td></tr>
  * <tr><td>{@code wal.fsyncIntervalMs}</td><td>unless {@code wal.fsync} is {@code interval}</td></tr>
  * <tr><td>{@code limits.siblings}</td><td>with {@code conflicts: lww}</td></tr>
  * <tr><td>{@code limits.watchBytes}, {@code limits.followers}, {@code limits.connections}</td>

@@ -6,6 +6,7 @@ import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.Libraries;
 import io.kvorum.node.Node;
 import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxMeterRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

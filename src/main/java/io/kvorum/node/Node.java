@@ -7,7 +7,9 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.http.health.HealthSource;
 import io.kvorum.node.settings.ConfigFile;
+import io.kvorum.node.settings.NodeOptions;
 import io.kvorum.node.settings.NodeTimers;
+import io.kvorum.port.Heap;
 import io.kvorum.runtime.JdkModules;
 import io.kvorum.runtime.VertxContexts;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -53,13 +55,14 @@ public final class Node {
             int eventLoops,
             NodeTimers timers,
             ConfigFile configFile,
-            MeterRegistry applicationMeters) {
+            MeterRegistry applicationMeters,
+            Heap heap) {
         this.vertx = vertx;
         this.id = config.node().id();
         this.timers = timers;
         this.neighbours = VertxNodes.of(vertx);
         this.starter = vertx.getOrCreateContext();
-        this.wiring = new NodeWiring(vertx, config, salvage, eventLoops, timers, configFile, applicationMeters);
+        this.wiring = new NodeWiring(vertx, config, salvage, eventLoops, timers, configFile, applicationMeters, heap);
     }
 
     /**
@@ -80,7 +83,15 @@ public final class Node {
         return start(
                 vertx,
                 config,
-                () -> new Node(vertx, config, salvage, eventLoops, NodeTimers.DEFAULT, null, metersOrNull));
+                () -> new Node(
+                        vertx,
+                        config,
+                        salvage,
+                        eventLoops,
+                        NodeTimers.DEFAULT,
+                        null,
+                        metersOrNull,
+                        NodeOptions.embeddedHeap(config)));
     }
 
     /** Starts a node on this many event loops, regardless of the configuration. */
@@ -102,7 +113,10 @@ public final class Node {
             int eventLoops,
             NodeTimers timers,
             ConfigFile fileOrNull) {
-        return start(vertx, config, () -> new Node(vertx, config, salvage, eventLoops, timers, fileOrNull, null));
+        return start(
+                vertx,
+                config,
+                () -> new Node(vertx, config, salvage, eventLoops, timers, fileOrNull, null, Heap.UNWATCHED));
     }
 
     private static Future<Node> start(Vertx vertx, KvorumConfig config, Supplier<Node> create) {
@@ -179,8 +193,13 @@ public final class Node {
             return Future.succeededFuture();
         }
         String stage = stopped.future().isComplete() ? "has stopped" : "is " + status.wireName();
-        String reason = failure().failed() ? "has failed: " + failure().cause().getMessage() : stage;
+        String reason = failure().failed() ? "has failed: " + describe(failure().cause()) : stage;
         return Future.failedFuture(new KvorumException(FailureCode.NOT_READY, "The node " + reason));
+    }
+
+    /** An error's message, such as "Java heap space", says little without its class. */
+    private static String describe(Throwable cause) {
+        return cause instanceof Error || cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
     /** Whether Vert.x has begun to close. It then stops the node, after the application's verticles. */

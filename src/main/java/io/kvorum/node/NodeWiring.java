@@ -30,6 +30,7 @@ import io.kvorum.node.state.StoredState;
 import io.kvorum.node.storage.StorageService;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
+import io.kvorum.port.Heap;
 import io.kvorum.runtime.FileDisk;
 import io.kvorum.runtime.FileWatch;
 import io.kvorum.runtime.MachineMemory;
@@ -106,6 +107,7 @@ final class NodeWiring {
 
     private final ReloadedSettings reloaded;
     private final RequestMemory memory;
+    private final Heap heap;
     private final Promise<Void> failed = Promise.promise();
     private final List<HttpVerticle> httpVerticles = new ArrayList<>();
     private final List<String> servers = new ArrayList<>();
@@ -131,7 +133,8 @@ final class NodeWiring {
             int eventLoops,
             NodeTimers timers,
             ConfigFile configFile,
-            MeterRegistry applicationMeters) {
+            MeterRegistry applicationMeters,
+            Heap heap) {
         this.loops = new EventLoops(vertx, eventLoops);
         this.vertx = vertx;
         this.config = config;
@@ -143,6 +146,7 @@ final class NodeWiring {
         this.configFile = configFile;
         this.reloaded = new ReloadedSettings(config);
         this.memory = new RequestMemory(NodeOptions.heapBytes(config));
+        this.heap = heap;
         this.view = new NodeView(config.node().id(), state.node());
         this.clusterClock = new ClusterClock(clock, config.clock().maxSkewMs());
         this.registry = applicationMeters == null
@@ -163,7 +167,7 @@ final class NodeWiring {
         Path directory =
                 NodeDirectory.find(config.node().dataDir(), config.node().id(), Path.of(""), home);
         NodeOptions.cappedLimits(config, MachineMemory.heapBytes()).forEach(LOG::warn);
-        StorageSettings storage = NodeOptions.storage(config, conflicts::policy, salvage);
+        StorageSettings storage = NodeOptions.storage(config, conflicts::policy, salvage, heap);
         if (NodeOptions.hasSurplusHeap(config)) {
             trimTimer = MemoryTrimmer.start(vertx);
         }

@@ -92,7 +92,7 @@ class ConfigLoaderTest {
                              "vnodes": 7, "join": "b:2", "maxLevel": 1, "founders": "all"},
                  "quorum": {"n": 5, "w": 4, "r": 3, "timeoutMs": 5, "maxTimeoutMs": 6, "peerTimeoutMs": 4, "retryWrites": false},
                  "conflicts": "siblings", "repair": "blocking",
-                 "storage": {"engine": "disk", "cacheBytes": 20000000, "quotas": {"a:": "5%", "b/": 6}},
+                 "storage": {"engine": "disk", "cacheBytes": 20000000, "quotas": {"a:": "5%", "b/": 6}, "memoryBytes": 30000000},
                  "wal": {"fsync": "interval", "fsyncIntervalMs": 5, "segmentBytes": 100000},
                  "snapshot": {"intervalSeconds": 5}, "tombstones": {"keepSeconds": 5}, "clock": {"maxSkewMs": 5},
                  "tasks": {"maxBytesPerSecond": 70000},

@@ -17,6 +17,7 @@ class IneffectiveSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             storage.cacheBytes=99000000              | storage.cacheBytes has        | storage.engine=disk
+            storage.memoryBytes=9Mi storage.engine=disk | storage.memoryBytes has    | storage.engine=memory
             wal.fsyncIntervalMs=5                    | wal.fsyncIntervalMs has       | wal.fsync=interval
             limits.siblings=5                        | limits.siblings has           | conflicts=siblings
             limits.watchBytes=9000 limits.followers=0 | limits.watchBytes has        | limits.followers=1

@@ -13,6 +13,7 @@ import io.kvorum.peer.PeerSettings;
 import io.kvorum.peer.TlsDialer;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
+import io.kvorum.port.Heap;
 import io.kvorum.port.Names;
 import io.kvorum.port.Scheduler;
 import io.kvorum.replication.BusyThresholds;
@@ -24,6 +25,7 @@ import io.kvorum.replication.members.LevelMonitor;
 import io.kvorum.ring.Placement;
 import io.kvorum.runtime.HeapRegions;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.SharedHeap;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.table.MemorySettings;
@@ -36,6 +38,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -186,6 +189,11 @@ public final class NodeOptions {
     }
 
     public static StorageSettings storage(KvorumConfig config, Supplier<ConflictPolicy> conflicts, boolean salvage) {
+        return storage(config, conflicts, salvage, Heap.UNWATCHED);
+    }
+
+    public static StorageSettings storage(
+            KvorumConfig config, Supplier<ConflictPolicy> conflicts, boolean salvage, Heap heap) {
         return new StorageSettings(
                 config.node().id(),
                 config.cluster().name(),
@@ -200,7 +208,7 @@ public final class NodeOptions {
                 config.limits().siblings(),
                 config.clock().maxSkewMs(),
                 config.limits().diskReserveBytes(),
-                memory(heapBytes(config), isOnDisk(config) ? MachineMemory.NONE : MachineMemory.ofThisJvm()),
+                memory(config).sharing(heap),
                 salvage,
                 config.storage().engine());
     }
@@ -212,6 +220,11 @@ public final class NodeOptions {
     /** Whether jvm.options has sized the heap to hold records, although this node keeps its records on disk. */
     public static boolean hasSurplusHeap(KvorumConfig config) {
         return isOnDisk(config) && MachineMemory.isHeapAutomatic();
+    }
+
+    /** Returns the heap that an embedded node watches, unless its records are on disk or have an explicit limit. */
+    public static Heap embeddedHeap(KvorumConfig config) {
+        return isOnDisk(config) || config.storage().memoryBytes() != null ? Heap.UNWATCHED : SharedHeap.OF_THIS_JVM;
     }
 
     /** The heap that records, queues and requests share. */
@@ -282,11 +295,29 @@ public final class NodeOptions {
             warnings.add("limits.followers is " + limits.followers() + ", but only " + followers
                     + " can connect over HTTP, 75% of limits.connections. Increase limits.connections.");
         }
+        Long memoryBytes = config.storage().memoryBytes();
+        if (memoryBytes != null && !isOnDisk(config)) {
+            MemorySettings most = memory(heap, MachineMemory.ofThisJvm());
+            long fitting = most.recordBytes() + most.offHeapBytes();
+            if (memoryBytes > fitting) {
+                warnings.add("storage.memoryBytes is " + memoryBytes + ", but records may use only " + fitting
+                        + " bytes. Lower the setting, or increase the heap.");
+            }
+        }
         return warnings;
     }
 
     private static boolean isSet(String path, long value) {
         return !ConfigFields.find(path).orElseThrow().defaultText().equals(Long.toString(value));
+    }
+
+    private static MemorySettings memory(KvorumConfig config) {
+        if (isOnDisk(config)) {
+            return memory(heapBytes(config), MachineMemory.NONE);
+        }
+        MemorySettings most = memory(heapBytes(config), MachineMemory.ofThisJvm());
+        Long limit = config.storage().memoryBytes();
+        return limit == null ? most : most.limitedTo(limit);
     }
 
     static MemorySettings memory(long heap, MachineMemory machine) {
@@ -344,6 +375,7 @@ public final class NodeOptions {
     private static HttpClient httpClient(
             Vertx vertx, KvorumConfig config, Supplier<NodeCredentials> credentials, int connectionsPerPeer) {
         HttpClientOptions options = new HttpClientOptions()
+                .setTracingPolicy(TracingPolicy.IGNORE)
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)

@@ -35,7 +35,13 @@ public final class Capacity {
      *
      * @param table null if the records are in memory
      */
-    record Guards(RecordLimits limits, SpaceGuard space, TableGuard table, Snapshots snapshots, QuotaKeeper quotas) {}
+    record Guards(
+            RecordLimits limits,
+            MemoryLimit memoryLimit,
+            SpaceGuard space,
+            TableGuard table,
+            Snapshots snapshots,
+            QuotaKeeper quotas) {}
 
     Capacity(StorageSettings settings, Store store, Wal wal, Guards guards) {
         this.settings = settings;
@@ -58,6 +64,7 @@ public final class Capacity {
         if (guards.table() != null) {
             guards.table().requireRoom();
         }
+        guards.memoryLimit().update();
         long heldBack = guards.snapshots().memoryHeldBack();
         return guards.limits().requireRoom(record, heldOrNull, memory, heldBack, wal.pendingMemory());
     }
@@ -133,9 +140,9 @@ public final class Capacity {
         return memory.usedMemory();
     }
 
-    /** See {@link RecordMemory#memoryLimit}. Callable from any thread. */
+    /** See {@link RecordMemory#memoryLimit} and {@link MemoryLimit}. Callable from any thread. */
     public long recordMemoryLimit() {
-        return memory.memoryLimit();
+        return guards.memoryLimit().isLowered() ? guards.memoryLimit().bytes() : memory.memoryLimit();
     }
 
     /**
@@ -149,10 +156,12 @@ public final class Capacity {
     /**
      * Heap bytes that requests must leave to the records and to the writes that wait for the disk. Off-heap memory is
      * never released, and responses allocate their buffers there too. So once any record has been off the heap,
-     * requests get no more than on a full node. Callable from any thread.
+     * requests get no more than on a full node. Nor do they in a shared heap that is nearly full. Callable from any thread.
      */
     public long takenMemory() {
-        long minimum = memory.hasLeftHeap() ? settings.memory().recordBytes() : 0;
+        long minimum = memory.hasLeftHeap() || guards.memoryLimit().isLowered()
+                ? settings.memory().recordBytes()
+                : 0;
         return Math.max(memory.heapMemory(), minimum) + wal.pendingMemory();
     }
 
@@ -162,6 +171,6 @@ public final class Capacity {
                 wal.pendingMemory() > 0,
                 wal.settledSequence(),
                 guards.space().isFull(),
-                memory.claimedMemory() >= settings.memory().recordBytes());
+                memory.claimedMemory() >= guards.memoryLimit().bytes());
     }
 }

@@ -2,10 +2,11 @@ package io.kvorum.storage.engine;
 
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
+import io.kvorum.storage.FatalCause;
 import java.util.function.Consumer;
 
 /**
- * Whether the engine still accepts changes. It stops doing so when it is closed or its disk fails. Used on the store's
+ * Whether the engine still accepts changes. It stops doing so when it is closed or has failed. Used on the store's
  * thread.
  */
 final class EngineState {
@@ -47,6 +48,6 @@ final class EngineState {
     private KvorumException notOpen() {
         return new KvorumException(
                 FailureCode.NOT_READY,
-                fatal != null ? "The node's disk failed, and the node is stopping" : "The node is stopping");
+                fatal != null ? FatalCause.describe(fatal) + ", and the node is stopping" : "The node is stopping");
     }
 }

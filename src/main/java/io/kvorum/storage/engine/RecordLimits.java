@@ -31,13 +31,24 @@ final class RecordLimits {
     private final Clock clock;
     private final HybridClock time;
     private final Metadata metadata;
+    private final MemoryLimit memoryLimit;
+    private final MemoryReserve reserve;
 
-    RecordLimits(StorageSettings settings, StorageListener listener, Clock clock, HybridClock time, Metadata metadata) {
+    RecordLimits(
+            StorageSettings settings,
+            StorageListener listener,
+            Clock clock,
+            HybridClock time,
+            Metadata metadata,
+            MemoryLimit memoryLimit,
+            MemoryReserve reserve) {
         this.settings = settings;
         this.listener = listener;
         this.clock = clock;
         this.time = time;
         this.metadata = metadata;
+        this.memoryLimit = memoryLimit;
+        this.reserve = reserve;
     }
 
     /**
@@ -148,29 +159,47 @@ final class RecordLimits {
     /**
      * Throws MEMORY_FULL if the records use all their memory, and this record has a new key or longer values than the
      * record it replaces. A node that ran out of memory could not even restart. A delete passes if the store holds the
-     * key; deleting an unknown key would add a record.
+     * key; deleting an unknown key would add a record. {@link MemoryReserve} has the exceptions.
      */
     private void requireMemory(Record record, Record heldOrNull, RecordMemory store, long heldBack) {
         long taken = store.claimedMemory();
-        long limit = settings.memory().recordBytes();
-        if (taken + heldBack < limit || (heldOrNull != null && mayReplace(record, heldOrNull, taken - limit))) {
+        long limit = memoryLimit.bytes();
+        if (taken + heldBack < limit) {
+            reserve.refill();
             return;
         }
-        String remedy = taken < limit
+        if ((heldOrNull != null && mayReplace(record, heldOrNull, taken))
+                || reserve.admit(record)
+                || (memoryLimit.isLowered() && reserve.admitDelete(record))) {
+            return;
+        }
+        throw memoryFull(store, heldBack);
+    }
+
+    private KvorumException memoryFull(RecordMemory store, long heldBack) {
+        long limit = memoryLimit.isLowered() ? memoryLimit.bytes() : store.memoryLimit();
+        String cause = "";
+        if (memoryLimit.isLowered()) {
+            cause = ", because the heap that it shares with the application is nearly full";
+        } else if (settings.memory().recordBytes() < settings.memory().heapShareBytes()) {
+            cause = ", which storage.memoryBytes sets";
+        }
+        String remedy = store.claimedMemory() < memoryLimit.bytes()
                 ? "Try again after the next snapshot, which will reclaim " + heldBack + " bytes of memory"
                 : "Give the node more memory, delete keys, or restart the node with storage.engine=disk."
                         + " Run \"kvorum usage\" to see what is using the space";
-        throw new KvorumException(
+        return new KvorumException(
                 FailureCode.MEMORY_FULL,
-                "The in-memory store has reached its limit of " + store.memoryLimit() + " bytes. " + remedy,
-                Map.of("takenBytes", store.usedMemory(), "limitBytes", store.memoryLimit()));
+                "The in-memory store has reached its limit of " + limit + " bytes" + cause + ". " + remedy,
+                Map.of("takenBytes", store.usedMemory(), "limitBytes", limit));
     }
 
     /**
      * Whether a replacement may proceed although memory is full. A record with values of the same length can still
      * grow, by another actor or an expiry, and millions of such records add up.
      */
-    private boolean mayReplace(Record record, Record held, long excess) {
+    private boolean mayReplace(Record record, Record held, long taken) {
+        long excess = taken - settings.memory().heapShareBytes();
         long growth = valueBytes(record) - valueBytes(held);
         boolean fits = excess < settings.memory().excessBytes() || record.line().length <= held.line().length;
         return growth < 0 || (growth == 0 && fits);
@@ -183,7 +212,7 @@ final class RecordLimits {
     private long requireQueue(Record record, long waiting, long taken) {
         MemorySettings memory = settings.memory();
         long more = COPIES * memory.heapBytes(record.line().length) + WRITE_BYTES;
-        long limit = Math.max(memory.queueBytes(), memory.recordBytes() - taken);
+        long limit = Math.max(memory.queueBytes(), memoryLimit.bytes() - taken);
         if (waiting > 0 && waiting + more > limit) {
             throw new KvorumException(
                     FailureCode.OVERLOADED,

@@ -82,9 +82,18 @@ public final class StorageEngine {
         this.quotas = table == null
                 ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, state::isOpen, () -> {})
                 : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), state::isOpen, table::flush);
-        RecordLimits limits = new RecordLimits(settings, listener, ports.clock(), time, metadata);
-        this.capacity =
-                new Capacity(settings, store, wal, new Capacity.Guards(limits, space, table, snapshots, quotas));
+        MemoryLimit memoryLimit =
+                new MemoryLimit(settings.memory(), store.recordMemory(), ports.scheduler(), state::isOpen);
+        RecordLimits limits = new RecordLimits(
+                settings,
+                listener,
+                ports.clock(),
+                time,
+                metadata,
+                memoryLimit,
+                new MemoryReserve(settings.memory().recordBytes(), store));
+        this.capacity = new Capacity(
+                settings, store, wal, new Capacity.Guards(limits, memoryLimit, space, table, snapshots, quotas));
         WriteParts parts = new WriteParts(state, store, minter, limits, capacity, metadata.promiseFloor());
         this.appender = new Appender(settings, wal, time, parts);
         this.acceptor = new DurableAcceptor(parts, appender);

@@ -1,5 +1,7 @@
 package io.kvorum.storage.table;
 
+import io.kvorum.port.Heap;
+
 /**
  * The memory limits of a store.
  *
@@ -11,8 +13,18 @@ package io.kvorum.storage.table;
  * @param offHeapBytes the off-heap memory that small records may use once they have filled their share of the heap
  * @param slabBytes the size of a slab of small records, unless the region size decides it. The simulation has few
  *     records, and lowers it
+ * @param heapShareBytes what {@code recordBytes} would be if no setting had lowered it. Renewals and conditional deletes
+ *     add metadata, and must work in a store that is far beyond a new setting
+ * @param heap lowers the limit while it is nearly full
  */
-public record MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes, int slabBytes) {
+public record MemorySettings(
+        long recordBytes,
+        long queueBytes,
+        int regionBytes,
+        long offHeapBytes,
+        int slabBytes,
+        long heapShareBytes,
+        Heap heap) {
     private static final long ARRAY_HEADER = 16;
 
     public MemorySettings {
@@ -24,6 +36,11 @@ public record MemorySettings(long recordBytes, long queueBytes, int regionBytes,
         }
     }
 
+    /** Creates settings for records that may use their whole share of the heap. */
+    public MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes, int slabBytes) {
+        this(recordBytes, queueBytes, regionBytes, offHeapBytes, slabBytes, recordBytes, Heap.UNWATCHED);
+    }
+
     /** Creates settings with the default slab size. */
     public MemorySettings(long recordBytes, long queueBytes, int regionBytes, long offHeapBytes) {
         this(recordBytes, queueBytes, regionBytes, offHeapBytes, Slabs.USUAL);
@@ -32,6 +49,28 @@ public record MemorySettings(long recordBytes, long queueBytes, int regionBytes,
     /** Creates settings for a store that keeps all its records on the heap. */
     public MemorySettings(long recordBytes, long queueBytes, int regionBytes) {
         this(recordBytes, queueBytes, regionBytes, 0);
+    }
+
+    /**
+     * Returns these settings with at most this much memory for records, on and off the heap. The queue shrinks too,
+     * because the writes that it holds when the limit is reached go beyond it.
+     */
+    public MemorySettings limitedTo(long bytes) {
+        long onHeap = Math.min(recordBytes, bytes);
+        return new MemorySettings(
+                onHeap,
+                Math.min(queueBytes, bytes / 4),
+                regionBytes,
+                Math.min(offHeapBytes, bytes - onHeap),
+                slabBytes,
+                heapShareBytes,
+                heap);
+    }
+
+    /** Returns these settings for a store that shares this heap with an application. */
+    public MemorySettings sharing(Heap shared) {
+        return new MemorySettings(
+                recordBytes, queueBytes, regionBytes, offHeapBytes, slabBytes, heapShareBytes, shared);
     }
 
     /**

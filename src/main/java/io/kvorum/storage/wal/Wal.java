@@ -7,6 +7,7 @@ import io.kvorum.port.Background;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.port.NotOpenedException;
 import io.kvorum.port.Scheduler;
+import io.kvorum.storage.FatalCause;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.version.Record;
@@ -282,7 +283,7 @@ public final class Wal {
             return;
         }
         failed = true;
-        KvorumException why = unknown("The node's disk failed. The write may or may not have been applied");
+        KvorumException why = unknown(FatalCause.describe(cause) + ". The write may or may not have been applied");
         List<Batch> batches = takePending(why);
         owner.failed(cause);
         batches.forEach(batch -> settle(batch, why));

@@ -2,8 +2,12 @@ package io.kvorum.node.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.config.ConfigLoader;
+import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.StorageConfig;
+import io.kvorum.port.Heap;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.SharedHeap;
 import io.kvorum.storage.EngineType;
 import io.kvorum.storage.table.MemorySettings;
 import io.kvorum.testing.Configs;
@@ -12,6 +16,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeOptionsTest {
+    @ParameterizedTest
+    @CsvSource({"100, 100, 0", "500, 460, 39", "5000, 460, 201"})
+    void a_memory_limit_only_lowers_the_default(long limitMib, long onHeapMib, long offHeapMib) {
+        MachineMemory machine = new MachineMemory(1 << 30, false);
+
+        MemorySettings memory =
+                NodeOptions.memory(machine.bytes() * 60 / 100, machine).limitedTo(limitMib << 20);
+
+        assertThat(memory.recordBytes() >> 20).isEqualTo(onHeapMib);
+        assertThat(memory.offHeapBytes() >> 20).isEqualTo(offHeapMib);
+    }
+
+    @Test
+    void a_memory_limit_replaces_the_watch_of_the_heap_and_warns_if_it_does_not_fit() {
+        KvorumConfig limited = ConfigLoader.fromJson("{\"storage\": {\"memoryBytes\": \"80Mi\"}}");
+
+        assertThat(NodeOptions.embeddedHeap(KvorumConfig.defaults())).isSameAs(SharedHeap.OF_THIS_JVM);
+        assertThat(NodeOptions.embeddedHeap(limited)).isSameAs(Heap.UNWATCHED);
+        assertThat(NodeOptions.cappedLimits(limited, 200 << 20)).isEmpty();
+        assertThat(NodeOptions.cappedLimits(limited, 100 << 20))
+                .singleElement()
+                .asString()
+                .contains("storage.memoryBytes");
+    }
+
     @ParameterizedTest
     @CsvSource({"16, 1", "48, 28", "100, 70", "1000, 700"})
     void records_leave_the_node_room_to_work_in_a_heap_of_any_size(long heapMib, long recordMib) {

@@ -127,9 +127,12 @@ class MemoryTroubleTest {
         rig.put("before", "1");
         rig.commitFailure = new OutOfMemoryError("Java heap space");
 
-        assertThat(code(rig.put("k", "1"))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        Throwable unknown = rig.put("k", "1");
+        assertThat(code(unknown)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(unknown).hasMessageContaining("ran out of memory").hasMessageNotContaining("disk");
         assertThat(rig.fatal).isSameAs(rig.commitFailure);
         assertThat(code(rig.put("k", "2"))).isEqualTo(FailureCode.NOT_READY);
+        assertThat(rig.put("k", "2")).hasMessageContaining("ran out of memory (Java heap space)");
         assertThat(rig.close()).isSameAs(rig.fatal);
 
         StorageRig restarted = StorageRig.start(disk.afterKill());

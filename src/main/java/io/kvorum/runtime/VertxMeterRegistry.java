@@ -1,4 +1,4 @@
-package io.kvorum.embed;
+package io.kvorum.runtime;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the default registry of vertx-micrometer-metrics. It uses reflection, because Kvorum does not depend on that library. */
-final class VertxMeterRegistry {
+public final class VertxMeterRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(VertxMeterRegistry.class);
 
     private VertxMeterRegistry() {}
 
     /** Returns null unless this Vert.x instance has metrics, and the default registry exists. */
-    static MeterRegistry of(Vertx vertx) {
+    public static MeterRegistry of(Vertx vertx) {
         if (!vertx.isMetricsEnabled()) {
             return null;
         }

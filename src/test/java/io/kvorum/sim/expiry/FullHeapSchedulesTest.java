@@ -1,0 +1,40 @@
+package io.kvorum.sim.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.port.Heap;
+import io.kvorum.request.RequestOptions;
+import io.kvorum.storage.EngineType;
+import io.kvorum.storage.table.MemorySettings;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Three embedded nodes whose applications have filled their heaps. */
+@Tag("medium")
+class FullHeapSchedulesTest {
+    private static final String VALUE = "x".repeat(500);
+
+    private Heap.Pressure pressure = Heap.Pressure.HIGH;
+
+    @Test
+    void members_join_and_locks_are_renewed_while_growth_waits_for_room() {
+        MemorySettings memory = new MemorySettings(1 << 20, 1 << 20, 0, 0, 2_048).sharing(grown -> pressure);
+        PurgeScript script = new PurgeScript(EngineType.MEMORY, memory, "{}");
+        script.write("lock:job", "held", PurgeScript.IF_ABSENT);
+        for (int i = 0; i < 60; i++) {
+            script.tryWrite(script.a, "k" + i, VALUE, RequestOptions.NONE);
+        }
+        assertThat(script.tryWrite(script.a, "new", VALUE, RequestOptions.NONE)).hasMessageContaining("heap");
+
+        script.write("vertx/shop/members", "anna", PurgeScript.IF_ABSENT);
+        script.write("lock:job", "held", PurgeScript.ttl(PurgeScript.IF_PRESENT, 30));
+        script.delete("unknown");
+        script.write("k0", null, PurgeScript.IF_PRESENT);
+
+        pressure = Heap.Pressure.LOW;
+        script.pass(1);
+        for (int i = 0; i < 60; i++) {
+            script.put("k" + i, VALUE);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.kvorum.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.port.Heap;
+import io.kvorum.storage.Journal;
+import io.kvorum.storage.StorageRig;
+import io.kvorum.storage.table.MemorySettings;
+import io.kvorum.testing.FaultyDisk;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A store inside an application: its limit follows the heap or a setting, and its reserve lets the application start. */
+class SharedMemoryTest {
+    private static final MemorySettings MEMORY = new MemorySettings(2_000_000, 0, 0);
+    private static final String VALUE = "x".repeat(1_000);
+
+    private final FaultyDisk disk = new FaultyDisk();
+    private Heap.Pressure pressure = Heap.Pressure.LOW;
+    private StorageRig rig = StorageRig.start(disk, StorageRig.with(MEMORY.sharing(grown -> pressure)), new Journal())
+            .opened();
+
+    /** Returns how many keys fitted in, up to 300. */
+    private int fill(String prefix) {
+        int keys = 0;
+        while (keys < 300 && rig.put(prefix + keys, VALUE) == null) {
+            keys++;
+        }
+        return keys;
+    }
+
+    private void fillHeap() {
+        assertThat(fill("old")).isEqualTo(300);
+        pressure = Heap.Pressure.HIGH;
+        assertThat(fill("late")).isLessThan(20);
+    }
+
+    @Test
+    void growth_is_refused_only_while_the_heap_is_full() {
+        fillHeap();
+
+        assertThat(rig.put("new", VALUE)).hasMessageContaining("heap that it shares");
+        assertThat(rig.engine.capacity().writeProgress().memoryFull()).isTrue();
+        assertThat(rig.engine.capacity().freeRecordMemory()).isNotPositive();
+
+        pressure = Heap.Pressure.LOW;
+        rig.clock.advanceMillis(MemoryLimit.POLL_MILLIS);
+        rig.settle();
+
+        assertThat(rig.engine.capacity().writeProgress().memoryFull()).isFalse();
+        assertThat(fill("new")).isEqualTo(300);
+    }
+
+    @Test
+    void a_full_heap_refuses_no_renewal_heartbeat_or_delete() {
+        rig.put("vertx/shop/members/a", "9");
+        fillHeap();
+
+        assertThat(rig.put("old0", VALUE)).isNull();
+        assertThat(rig.put("vertx/shop/members/a", "10")).isNull();
+        assertThat(rig.put("unknown", null)).isNull();
+        IntStream.range(0, 100)
+                .forEach(i -> assertThat(rig.put("old" + i, null)).isNull());
+        assertThat(fill("new")).as("in the room that the deletes made").isBetween(50, 100);
+    }
+
+    @Test
+    void neither_a_small_store_nor_a_suspicion_refuses_anything() {
+        pressure = Heap.Pressure.HIGH;
+        IntStream.range(0, 20).forEach(i -> assertThat(rig.put("k" + i, VALUE)).isNull());
+
+        pressure = Heap.Pressure.SUSPECTED;
+        assertThat(fill("new")).isEqualTo(300);
+    }
+
+    @Test
+    void the_reserve_is_bounded_and_keeps_its_last_part_for_members() {
+        fillHeap();
+
+        int locks = fill("lock:shop/");
+        int subscriptions = fill("vertx/shop/subscriptions/a/");
+        int members = fill("vertx/shop/members/");
+
+        assertThat(IntStream.of(locks, subscriptions, members)).allMatch(keys -> keys > 10);
+        assertThat(locks + subscriptions + members).isLessThan(125);
+    }
+
+    @Test
+    void purged_keys_return_their_part_of_the_reserve() {
+        fillHeap();
+        fill("vertx/shop/subscriptions/a/");
+        int members = fill("vertx/shop/members/a");
+
+        rig.engine.removeAll(IntStream.range(0, members)
+                .mapToObj(i -> rig.held("vertx/shop/members/a" + i))
+                .toList());
+
+        assertThat(fill("vertx/shop/members/b")).isBetween(members - 1, members);
+    }
+
+    @Test
+    void a_store_far_beyond_a_new_limit_recovers_and_lets_a_member_join() {
+        fill("old");
+
+        rig = StorageRig.start(disk.afterKill(), StorageRig.with(MEMORY.limitedTo(100_000)), rig.journal)
+                .opened();
+
+        assertThat(rig.engine.store().liveKeys()).isEqualTo(300);
+        assertThat(rig.put("new", "v")).hasMessageContaining("storage.memoryBytes");
+        assertThat(rig.put("old0", VALUE)).as("a renewal by a new actor").isNull();
+        assertThat(rig.put("vertx/shop/members", VALUE)).isNull();
+    }
+}
