@@ -5,6 +5,7 @@ import io.kvorum.client.RawClient;
 import io.kvorum.config.DeploymentConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.embed.EmbeddedKvorum;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
@@ -33,12 +34,15 @@ final class EmbeddedNode {
     private final EmbeddedKvorum node;
 
     /** Blocks until the node accepts requests, which does not depend on its peers. */
-    EmbeddedNode(KvorumConfig config) {
+    EmbeddedNode(KvorumConfig config, MeterRegistry metersOrNull) {
         this.config = config;
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(Objects.requireNonNullElse(config.node().eventLoops(), 1)));
         try {
-            this.node = EmbeddedKvorum.start(vertx, config).await();
+            this.node = (metersOrNull == null
+                            ? EmbeddedKvorum.start(vertx, config)
+                            : EmbeddedKvorum.start(vertx, config, metersOrNull))
+                    .await();
         } catch (Exception e) { // await() also throws checked exceptions
             vertx.close();
             throw new VertxException(
@@ -46,7 +50,7 @@ final class EmbeddedNode {
         }
         LOG.info("Node {} is ready at {}", node.id(), address());
         node.failure().onFailure(cause -> {
-            LOG.error("Node {} has failed and is stopping: {}", node.id(), cause.getMessage());
+            LOG.error("Node {} has failed and is stopping: {}", node.id(), cause.toString());
             node.stop();
         });
     }
@@ -90,6 +94,14 @@ final class EmbeddedNode {
                                     : e.getMessage()),
                     e);
         }
+    }
+
+    Future<Void> ready() {
+        return node.ready();
+    }
+
+    Future<Void> failure() {
+        return node.failure();
     }
 
     private String address() {

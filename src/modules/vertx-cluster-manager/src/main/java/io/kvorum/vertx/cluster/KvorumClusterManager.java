@@ -1,7 +1,10 @@
 package io.kvorum.vertx.cluster;
 
+import io.kvorum.client.KvClient;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.runtime.VertxContexts;
+import io.kvorum.runtime.VertxMeterRegistry;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -10,7 +13,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
+import io.vertx.core.shareddata.Shareable;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
@@ -19,6 +24,7 @@ import io.vertx.core.spi.cluster.RegistrationListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,10 +36,13 @@ import java.util.function.Supplier;
  * takes it from {@code Vertx.builder().withClusterManager}. Each instance serves one Vert.x instance, once.
  */
 public final class KvorumClusterManager implements ClusterManager {
+    private record Registered(KvorumClusterManager manager) implements Shareable {}
+
     private final Supplier<ManagerSettings> source;
     private final String id = UUID.randomUUID().toString();
     private final NodeEvents events = new NodeEvents();
     private final AtomicReference<Session> session = new AtomicReference<>();
+    private final CompletableFuture<Void> nodeFailure = new CompletableFuture<>();
     private volatile RegistrationListener registrationListener;
     private volatile Vertx vertx;
     private volatile Context context;
@@ -41,6 +50,8 @@ public final class KvorumClusterManager implements ClusterManager {
     private volatile ManagerSettings settings;
     private volatile NodeInfo nodeInfo;
     private volatile EmbeddedNode node;
+    private volatile MeterRegistry meters;
+    private volatile ApplicationClients clients;
 
     /** A field, because Vert.x refers to its close hooks only weakly. */
     private volatile Closeable closeHook;
@@ -90,6 +101,63 @@ public final class KvorumClusterManager implements ClusterManager {
         }
     }
 
+    /** Returns the manager of a Vert.x instance that Kvorum clusters, also if Vert.x found it on the class path. */
+    public static Optional<KvorumClusterManager> find(Vertx vertx) {
+        return registered(vertx).values().stream().findAny().map(Registered::manager);
+    }
+
+    private static LocalMap<String, Registered> registered(Vertx vertx) {
+        return vertx.sharedData().getLocalMap("kvorum-cluster-manager");
+    }
+
+    /**
+     * Shows the meters of this manager's node in a registry. Otherwise they appear in the default registry of
+     * vertx-micrometer-metrics, if the application uses that.
+     *
+     * @throws IllegalStateException if Vert.x has already started with this manager
+     */
+    public synchronized KvorumClusterManager meters(MeterRegistry registry) {
+        if (vertx != null) {
+            throw new IllegalStateException(
+                    "Vert.x has already started with this manager. Call meters() before buildClustered()");
+        }
+        meters = Objects.requireNonNull(registry, "registry");
+        return this;
+    }
+
+    /**
+     * Returns a client with this manager's endpoints and credentials. Do not close it. A verticle's client lasts until
+     * that verticle has stopped, and any other caller's until Vert.x begins to close.
+     *
+     * @throws IllegalStateException if this member has not joined yet, or has left
+     */
+    public KvClient client() {
+        if (!isActive()) {
+            throw notAMember();
+        }
+        return clients.ofCaller();
+    }
+
+    /**
+     * Succeeds while this manager is active and its node, if it has one, accepts requests. Otherwise it fails with the
+     * reason. Like {@code /health/ready}, it does not depend on other nodes.
+     */
+    public Future<Void> ready() {
+        EmbeddedNode own = node;
+        return active().compose(member -> own == null ? Future.succeededFuture() : own.ready());
+    }
+
+    /**
+     * Returns a future that fails with the cause if this manager's node cannot continue. The node then stays stopped
+     * until the application restarts, while the member uses the other nodes. The future never succeeds.
+     */
+    public Future<Void> failure() {
+        Context caller = Vertx.currentContext();
+        return caller == null
+                ? Future.fromCompletionStage(nodeFailure)
+                : Future.fromCompletionStage(nodeFailure, caller);
+    }
+
     @Override
     public synchronized void init(Vertx application) {
         if (vertx != null) {
@@ -102,6 +170,7 @@ public final class KvorumClusterManager implements ClusterManager {
 
     @Override
     public void join(Completable<Void> joined) {
+        registered(vertx).put(id, new Registered(this));
         routing = new Routing(id, context, registrationListener);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         // The task starts an event loop of the application, which keeps the JVM alive if main() returns meanwhile.
@@ -126,9 +195,15 @@ public final class KvorumClusterManager implements ClusterManager {
                 .compose(now -> {
                     settings = source.get();
                     if (settings.node() != null) {
-                        node = new EmbeddedNode(settings.node());
+                        node = new EmbeddedNode(
+                                settings.node(), meters != null ? meters : VertxMeterRegistry.of(vertx));
+                        // Not on the node's event loop, which must stay free to stop it.
+                        node.failure()
+                                .onFailure(cause ->
+                                        context.runOnContext(later -> nodeFailure.completeExceptionally(cause)));
                         settings = settings.withDefaultEndpoints(node.endpoints());
                     }
+                    clients = new ApplicationClients(vertx, settings.client());
                     session.set(new Session(id, settings, vertx, routing, events));
                     return session.get().join();
                 })

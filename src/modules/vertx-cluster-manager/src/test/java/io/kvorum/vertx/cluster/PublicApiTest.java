@@ -16,6 +16,8 @@ class PublicApiTest {
             "import io.kvorum.config.DeploymentConfig;",
             "import io.kvorum.config.KvorumConfig;",
             "import io.kvorum.embed.EmbeddedKvorum;",
+            "import io.kvorum.runtime.VertxMeterRegistry;",
+            "import io.micrometer.core.instrument.MeterRegistry;",
             "import io.kvorum.runtime.VertxContexts;");
 
     @Test

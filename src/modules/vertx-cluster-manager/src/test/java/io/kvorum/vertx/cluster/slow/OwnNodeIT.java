@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.client.GetResult;
 import io.kvorum.vertx.cluster.KvorumClusterManager;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +18,7 @@ import io.vertx.core.shareddata.AsyncMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +51,13 @@ class OwnNodeIT {
     }
 
     private Vertx join(JsonObject settings) {
+        return join(new KvorumClusterManager(settings.put("host", "127.0.0.1")));
+    }
+
+    private Vertx join(KvorumClusterManager manager) {
         Vertx vertx = Vertx.builder()
                 .with(new VertxOptions().setHAEnabled(true))
-                .withClusterManager(new KvorumClusterManager(settings.put("host", "127.0.0.1")))
+                .withClusterManager(manager)
                 .buildClustered()
                 .await();
         started.add(vertx);
@@ -76,6 +86,85 @@ class OwnNodeIT {
                         .compose(AsyncMap::size)
                         .await())
                 .isEqualTo(20_000);
+    }
+
+    @Test
+    void the_application_starts_on_a_full_store_and_can_empty_it() {
+        JsonObject settings = withNode(0);
+        Vertx first = join(settings);
+        AsyncMap<Object, Object> filling =
+                first.sharedData().getAsyncMap("cache").await();
+        IntStream.range(0, 30).forEach(i -> filling.put(i, "x".repeat(100_000)).await());
+        first.close().await();
+        settings.getJsonObject("node").put("storage.memoryBytes", "1Mi");
+
+        Vertx second = join(settings);
+
+        second.eventBus().consumer("orders", message -> {}).completion().await();
+        second.sharedData().getLock("leader").await();
+        AsyncMap<Object, Object> cache =
+                second.sharedData().getAsyncMap("cache").await();
+        assertThatThrownBy(() -> cache.put("new", "v").await()).hasMessageContaining("storage.memoryBytes");
+        assertThat(cache.remove(0).await()).isNotNull();
+        cache.clear().await();
+        cache.put("new", "v").await();
+    }
+
+    @Test
+    void the_application_sees_the_client_the_readiness_and_the_meters() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        KvorumClusterManager manager = new KvorumClusterManager(withNode(0).put("host", "127.0.0.1")).meters(meters);
+        assertThatThrownBy(manager::client).hasMessageContaining("not a member");
+        Vertx vertx = join(manager);
+        Promise<String> readInStop = Promise.promise();
+        vertx.deployVerticle(new VerticleBase() {
+                    @Override
+                    public Future<?> start() {
+                        return manager.client()
+                                .put("hello", "world")
+                                .expecting(put -> context.equals(Vertx.currentContext()));
+                    }
+
+                    @Override
+                    public Future<?> stop() {
+                        return manager.client()
+                                .get("hello")
+                                .map(GetResult::text)
+                                .andThen(readInStop);
+                    }
+                })
+                .await();
+
+        assertThat(KvorumClusterManager.find(vertx)).containsSame(manager);
+        assertThat(manager.client()).isSameAs(manager.client());
+        assertThat(manager.client().get("hello").await().found()).isTrue();
+        manager.ready().await();
+        assertThat(meters.get("kvorum.keys").gauge().value()).isPositive();
+
+        vertx.close().await();
+
+        assertThat(readInStop.future().await()).isEqualTo("world");
+        assertThat(manager.ready().failed()).isTrue();
+        assertThat(manager.failure().isComplete()).isFalse();
+        assertThat(meters.getMeters()).isEmpty();
+    }
+
+    @Test
+    void the_application_learns_why_its_node_has_failed() throws IOException {
+        JsonObject settings = withNode(0);
+        settings.getJsonObject("node")
+                .put("wal.segmentBytes", 100_000)
+                .put("limits.batchBytes", 100_000)
+                .put("limits.valueBytes", 10_000);
+        KvorumClusterManager manager = KvorumClusterManager.find(join(settings)).orElseThrow();
+
+        // The log cannot begin its next segment.
+        Files.move(directory.resolve("node1"), directory.resolve("moved"));
+        IntStream.range(0, 40).forEach(i -> manager.client().put("k" + i, "x".repeat(9_000)));
+
+        assertThatThrownBy(() -> manager.failure().await()).isInstanceOf(IOException.class);
+        assertThat(manager.ready().cause())
+                .hasMessageContaining(manager.failure().cause().getMessage());
     }
 
     @Test
