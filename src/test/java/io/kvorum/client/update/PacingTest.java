@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that update one key in a loop, on virtual time. */
@@ -109,6 +110,37 @@ class PacingTest {
             pacing.won(now(), time.nanosIn(100));
             time.advance(150);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 60, 5", "25, 100, 1", "300, 600, 2"})
+    void conflicts_on_a_mostly_free_key_cause_no_pause(int attemptMillis, int idleMillis, int updatesPerConflict) {
+        Pacing pacing = new Pacing(entropy);
+        for (int update = 0; update < 100; update++) {
+            assertThat(pacing.takePauseMillis(now(), TIMEOUT_MILLIS)).isZero();
+            if (update % updatesPerConflict == 0) {
+                pacing.lost(now(), time.nanosIn(attemptMillis));
+                time.advance(attemptMillis);
+            }
+            pacing.won(now(), time.nanosIn(attemptMillis));
+            time.advance(attemptMillis + idleMillis);
+        }
+    }
+
+    @Test
+    void short_gaps_do_not_make_up_for_conflicts() {
+        Pacing pacing = new Pacing(entropy);
+        long longestMillis = 0;
+        for (int update = 0; update < 100; update++) {
+            long pauseMillis = pacing.takePauseMillis(now(), TIMEOUT_MILLIS);
+            longestMillis = Math.max(longestMillis, pauseMillis);
+            time.advance(pauseMillis);
+            pacing.lost(now(), time.nanosIn(10));
+            pacing.won(time.nanosIn(10), time.nanosIn(20));
+            time.advance(40);
+        }
+
+        assertThat(longestMillis).isGreaterThan(200);
     }
 
     @Test
