@@ -57,6 +57,11 @@ class Attempt:
         self._unanswered = dict(enumerate(requests, start=1))
         self._sent_bytes = 0
         self._scanned_bytes = 0
+        self._max_bytes = transport.settings.max_answer_bytes
+        # The number of the response's current line, and of those that were dropped as too long.
+        self._line = 1
+        self._dropped_lines: set[int] = set()
+        self._last_line = len(requests)
 
         self.has_ended = False
         # Why requests need another attempt.
@@ -84,16 +89,15 @@ class Attempt:
     def advance(self, *, is_hedged: bool) -> None:
         """Processes what has arrived. `is_hedged` says whether other attempts are open."""
         exchange = self.exchange
-        limit = self._transport.settings.max_answer_bytes
         if self._is_probing:
             self._read_probe()
-        elif len(exchange.body) > limit * len(self._requests):
-            self._fail_unanswered(too_large_error("A response", limit))
         elif exchange.status == 200:
             try:
                 self._read_results(is_hedged)
             except MALFORMED:
                 self._read_error()
+        elif len(exchange.body) > self._max_bytes:
+            self._fail_as_too_large()
         elif exchange.is_complete:
             self._read_error()
         if exchange.error and not self.has_ended:
@@ -138,33 +142,48 @@ class Attempt:
             requests = [request for request in self._requests if request.can_send()]
             self._unanswered = dict(enumerate(requests, start=1))
             body = b"".join([request.serialize(self, window) for request in requests])
+        self._last_line = len(requests)
         self._sent_bytes = len(body)
         return body
 
     def _read_results(self, is_hedged: bool) -> None:
         """The last result waits for the response's end, so that the connection can be reused."""
         body = self.exchange.body
-        while len(self._unanswered) > 1:
+        while self._line < self._last_line:
             end = body.find(b"\n", self._scanned_bytes)
+            length = len(body) if end < 0 else end + 1
+            if length > self._max_bytes or self._line in self._dropped_lines:
+                self._dropped_lines.add(self._line)
+                del body[:length]
+            elif end >= 0:
+                self._read_result(body[:end].decode(), is_hedged)
+                del body[:length]
             if end < 0:
                 self._scanned_bytes = len(body)
                 break
-            self._read_result(body[:end].decode(), is_hedged)
-            del body[: end + 1]
+            self._line += 1
             self._scanned_bytes = 0
+        if len(body) > self._max_bytes:
+            self._fail_as_too_large()
+            return
         if not self.exchange.is_complete:
             return
-        if len(self._unanswered) > 1:
+        if self._line < self._last_line:
             raise ValueError("results are missing")
         self._record_duration()
         # A caller that the result wakes should find this connection in the pool.
         self.close()
         if self._unanswered:
             self._read_result(body.decode(), is_hedged)
+        if self._dropped_lines:
+            self._fail_as_too_large()
+
+    def _fail_as_too_large(self) -> None:
+        self._fail_unanswered(too_large_error("A response", self._max_bytes))
 
     def _read_result(self, text: str, is_hedged: bool) -> None:
         document = json.loads(text)
-        number = document.get("item") or next(iter(self._unanswered))
+        number = document.get("item") or self._line
         request = self._unanswered[number]
         result = request.parse(document)
         request.was_run = True

@@ -24,6 +24,7 @@ from ._time import Duration
 from ._update import Update
 from ._values import Entry
 from ._watch import EventQueue, Watch
+from ._with_statement import is_called_by_with_statement
 
 
 class Kvorum:
@@ -155,6 +156,8 @@ class Kvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
+        if_match: str | None | Unset = UNSET,
+        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -168,6 +171,8 @@ class Kvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
+            if_match=if_match,
+            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -183,6 +188,8 @@ class Kvorum:
         ttl: Duration | None = None,
         expires: datetime | None = None,
         keep_ttl: bool = False,
+        if_absent: bool = False,
+        if_present: bool = False,
         context: str | None = None,
         content_type: str | None = None,
         w: Quorum | None = None,
@@ -196,6 +203,8 @@ class Kvorum:
             ttl=ttl,
             expires=expires,
             keep_ttl=keep_ttl,
+            if_absent=if_absent,
+            if_present=if_present,
             context=context,
             content_type=content_type,
             w=w,
@@ -435,7 +444,7 @@ class Kvorum:
             margin=margin,
             at_least=at_least,
             holder=holder,
-            may_be_dropped=False,
+            is_scoped=is_called_by_with_statement(),
         )
 
     def try_lock(
@@ -450,7 +459,6 @@ class Kvorum:
     ) -> FencedLock | None:
         """Like lock(), but returns None if the lock is held, and by default does not wait."""
         try:
-            # `if kv.try_lock(name):` drops the object, but means to keep the lock.
             return self._acquire(
                 name,
                 max_wait=max_wait,
@@ -458,7 +466,7 @@ class Kvorum:
                 margin=margin,
                 at_least=at_least,
                 holder=holder,
-                may_be_dropped=True,
+                is_scoped=is_called_by_with_statement(),
             )
         except LockHeldError:
             return None
@@ -494,15 +502,15 @@ class Kvorum:
         while listing.has_more:
             yield from self._sessions.run(listing.next_page)
 
-    def _acquire(self, name: str, *, may_be_dropped: bool, **options: Any) -> FencedLock:
+    def _acquire(self, name: str, *, is_scoped: bool, **options: Any) -> FencedLock:
         lost: Future[str] = Future()
         lost.set_running_or_notify_cancel()
-        lease = Lease(self._session(), name, on_lost=lost.set_result, **options)
+        lease = Lease(self._session(), name, on_lost=lost.set_result, client=self, **options)
         try:
             self._sessions.run(lambda _: lease.acquire())
-            lock = FencedLock(lease, lost, self._sessions, client=self)
+            lock = FencedLock(lease, lost, self._sessions)
             # No handler covers the instant between this method and the start of a `with` block.
-            if not may_be_dropped:
+            if is_scoped:
                 lease.tie_to(lock)
         except BaseException as error:
             lease.waive_minimum_hold()

@@ -5,6 +5,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from urllib.parse import quote, urlencode
 
+from ._admission import Ticket
 from ._errors import KvorumError, UnavailableError, UnknownOutcomeError
 from ._operations import Operation, Outcome, outcome_of
 from ._request import Request
@@ -34,18 +35,22 @@ async def run_batch(
     async def run() -> list[Outcome]:
         unsent = map(requests_of, _split(operations))
         if not keeps_order:
-            return await _run_parts(session, operations, unsent)
+            return await _run_parts(session, ticket, operations, unsent)
         parts = list(unsent)
         with session.reserve_turns([request for part in parts for request in part.values()]):
-            return await _run_parts(session, operations, parts)
+            return await _run_parts(session, ticket, operations, parts)
 
     if not all(isinstance(operation, Operation) for operation in operations):
         raise TypeError("A batch takes operations such as Operation.get(key)")
-    return await session.admit(run)
+    ticket = Ticket({operation.key for operation in operations})
+    return await session.admit(run, ticket)
 
 
 async def _run_parts(
-    session: Session, operations: list[Operation], parts: Iterable[dict[int, Request]]
+    session: Session,
+    ticket: Ticket,
+    operations: list[Operation],
+    parts: Iterable[dict[int, Request]],
 ) -> list[Outcome]:
     outcomes: dict[int, Outcome] = {}
     not_sent = None
@@ -54,7 +59,7 @@ async def _run_parts(
         # Each part has the whole timeout.
         for request in requests:
             request.deadline.restart()
-        await session.send(requests)
+        await session.send(requests, ticket)
         for index, request in part.items():
             assert request.result is not None
             outcomes[index] = outcome_of(operations[index], request.result)

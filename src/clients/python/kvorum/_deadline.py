@@ -65,7 +65,7 @@ class Deadline:
 
 
 def align_deadlines(deadlines: list[Deadline]) -> None:
-    """Requests that travel together wait for each other's queues, so they restart together."""
+    """The requests of one caller wait for each other's batches, so they restart together."""
     latest = max(deadline.started_at for deadline in deadlines)
     for deadline in deadlines:
         deadline.restart_at(latest)

@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
+from ._admission import Ticket
 from ._deadline import Deadline
 from ._runtime import Condition
 from ._time import now, uniform
@@ -18,6 +19,7 @@ from ._transport import Transport
 T = TypeVar("T")
 
 _MAX_RECENT_KEYS = 1024
+LONGEST_RETRY_PAUSE = 0.2
 
 
 class RecentKeys(Generic[T]):
@@ -65,14 +67,17 @@ class Turns:
         since: float,
         deadline: Deadline,
         duration: Callable[[], float] = lambda: math.inf,
+        ticket: Ticket | None = None,
     ) -> T:
-        """Runs `work`, and tells it whether its turn came before the deadline.
+        """Runs `work`, and tells it whether its turn came before the deadline or a refusal.
 
         After the `duration`, the next turn begins although this one goes on.
         """
         waiter = _Waiter(since, Condition(self._transport.runtime))
+        ticket = ticket or Ticket()
+        ticket.turn_changed = waiter.changed
         try:
-            has_turn = await self._wait(key, waiter, deadline, duration)
+            has_turn = await self._wait(key, waiter, deadline, duration, ticket)
             result = await work(has_turn)
             self._leave(key, waiter)
         except BaseException:
@@ -82,13 +87,18 @@ class Turns:
         return result
 
     async def _wait(
-        self, key: str, waiter: _Waiter, deadline: Deadline, duration: Callable[[], float]
+        self,
+        key: str,
+        waiter: _Waiter,
+        deadline: Deadline,
+        duration: Callable[[], float],
+        ticket: Ticket,
     ) -> bool:
         def starts_at() -> float:
             return queue.held_until if queue.waiters[0] is waiter else math.inf
 
         def has_moved() -> bool:
-            return starts_at() != start
+            return starts_at() != start or ticket.is_refused
 
         with self._transport.mutex:
             queue = self._queues.setdefault(key, _Queue())
@@ -103,7 +113,7 @@ class Turns:
                     queue.waiters.remove(waiter)
                     self._notify_first(key, queue)
                     return True
-            if deadline.remaining() <= 0:
+            if deadline.remaining() <= 0 or ticket.is_refused:
                 return False
             await waiter.changed.wait_for(has_moved, min(start, deadline.time))
 
@@ -138,11 +148,14 @@ class UpdatePacing:
     """Makes a client that keeps updating a key pause now and then, as the Java client does.
 
     Otherwise a slower rival would never find the key free for its read and its write. The pause
-    grows with the time lost in conflicts, which is the only sign that there are rivals.
+    grows with the time lost in conflicts, which is the only sign that there are rivals. Idle
+    time makes up for lost time, so conflicts on a mostly free key cause no pause.
     """
 
     _IDLE_GAP = 0.05
-    _CONFLICT_MEMORY = 1
+    # So much of each gap is not idle time, because a few such clients together keep a key busy.
+    _SHORT_GAP = 0.025
+    _MAX_IDLE_CREDIT = 0.5
     _BUSY_PERIOD = 0.2
     _MIN_WRITES = 4
     _LONGEST_PAUSE = 1
@@ -151,38 +164,44 @@ class UpdatePacing:
         # When an update of the key has last succeeded.
         self.served_at = -math.inf
         self._time_won = 0.0
+        # Less the idle time, so it is negative while the key is mostly free.
         self._time_lost = 0.0
         self._writes = 0
         self._last_end = -math.inf
+        # The end of the last attempt, or of the pause that it has caused.
+        self._idle_from = -math.inf
         self._paused_until = -math.inf
 
     def take_pause(self, time: float) -> float:
         """The seconds for which the attempt that begins at this time should wait."""
         pause = max(0, self._paused_until - time)
         self._paused_until = -math.inf
+        if pause:
+            self._idle_from = time + pause
         return pause
 
     def record_conflict(self, start: float, end: float) -> None:
         self._record_attempt(start, end)
         self._time_lost += end - start
+        self._idle_from = end + LONGEST_RETRY_PAUSE
 
     def record_write(self, start: float, end: float) -> None:
         self._record_attempt(start, end)
         self._time_won += end - start
         self._writes += 1
-        is_busy = self._time_won + self._time_lost >= self._BUSY_PERIOD
-        if is_busy and (self._time_lost or self._writes >= self._MIN_WRITES):
-            pause = (self._time_won / 4 + 4 * self._time_lost) * uniform(0.5, 1.5)
+        lost = max(0, self._time_lost)
+        is_busy = self._time_won + lost >= self._BUSY_PERIOD
+        if is_busy and (lost or self._writes >= self._MIN_WRITES):
+            pause = (self._time_won / 4 + 4 * lost) * uniform(0.5, 1.5)
             self._paused_until = end + min(pause, self._LONGEST_PAUSE)
             self._time_won = 0
-            self._time_lost = 0
+            self._time_lost -= lost
             self._writes = 0
 
     def _record_attempt(self, start: float, end: float) -> None:
-        gap = start - self._last_end
-        if gap >= self._IDLE_GAP:
+        if start - self._last_end >= self._IDLE_GAP:
             self._time_won = 0
             self._writes = 0
-        if gap >= self._CONFLICT_MEMORY:
-            self._time_lost = 0
-        self._last_end = end
+        idle = max(0, start - self._idle_from - self._SHORT_GAP)
+        self._time_lost = max(-self._MAX_IDLE_CREDIT, self._time_lost - idle)
+        self._last_end = self._idle_from = end

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 import httptools
 
@@ -10,6 +11,23 @@ from ._endpoints import Endpoint
 from ._time import now
 
 _MAX_HEAD_BYTES = 1 << 20
+
+
+class _Parsed:
+    """What the parser has found.
+
+    Its callbacks are built-in functions, in which no signal handler runs. The parser would replace
+    the handler's exception with its own.
+    """
+
+    def __init__(self) -> None:
+        self.headers: dict[bytes, bytes] = {}
+        # Pieces of the body, and the ends of a "head" and of a "message".
+        self.events: list[bytes | str] = []
+        self.on_header = self.headers.__setitem__
+        self.on_headers_complete = partial(self.events.append, "head")
+        self.on_body = self.events.append
+        self.on_message_complete = partial(self.events.append, "message")
 
 
 class Exchange:
@@ -33,6 +51,8 @@ class Exchange:
         self._on_head = on_head
         self._build_body = build_body
         self._parser: httptools.HttpResponseParser | None = None
+        self._parsed = _Parsed()
+        self._allows_reuse = False
         # The IP address of a connection that was opened for this exchange.
         self._address: str | None = None
 
@@ -54,19 +74,23 @@ class Exchange:
         return self.is_complete or self.error is not None
 
     def try_address(self, address: str) -> None:
-        """Notes an attempt to connect, which follows the failure of any earlier one."""
-        if self._address:
+        """Notes the address that is tried or has connected, in preference to any earlier one."""
+        if self._address and self._address != address:
             self.endpoint.try_last(self._address)
         self._address = address
 
     def serialize(self) -> bytes:
         """The request, which counts as sent from now on."""
-        self._parser = httptools.HttpResponseParser(self)
+        self._parser = httptools.HttpResponseParser(self._parsed)
         self.is_sent = True
         self.sent_at = self.active_at = now()
         method = "GET"
         body = b""
-        headers = {"Host": self.endpoint.authority, **self._request_headers}
+        headers = {
+            "Host": self.endpoint.authority,
+            "Accept-Encoding": "identity",
+            **self._request_headers,
+        }
         if self._build_body:
             method = "POST"
             body = self._build_body()
@@ -82,13 +106,13 @@ class Exchange:
         self.active_at = now()
         self.received_bytes += len(data)
         self.endpoint.record_data()
-        try:
-            self._parser.feed_data(data)
-        except httptools.HttpParserCallbackError as error:
-            # The parser wraps even a KeyboardInterrupt.
-            raise error.__context__ or error from None
-        except (httptools.HttpParserError, httptools.HttpParserUpgrade):
-            self.fail("the response is not valid HTTP")
+        # The parser knows only its current message, so it must stop after each head. The end of a
+        # head that arrives in pieces is found line by line.
+        while data and not self.status and not self.error:
+            piece, end, data = data.partition(b"\r\n\r\n" if data.startswith(b"HTTP/") else b"\n")
+            self._parse(piece + end)
+        if data and not self.error:
+            self._parse(data)
         if not self.status and self.received_bytes > _MAX_HEAD_BYTES:
             self.fail("the response's headers are too long")
 
@@ -119,26 +143,37 @@ class Exchange:
         self._parser = None
         self._build_body = None
 
-    # The parser's callbacks.
+    def _parse(self, data: bytes) -> None:
+        assert self._parser
+        try:
+            self._parser.feed_data(data)
+        except (httptools.HttpParserError, httptools.HttpParserUpgrade):
+            self._read_events()
+            self.fail("the response is not valid HTTP")
+        else:
+            self._read_events()
 
-    def on_header(self, name: bytes, value: bytes) -> None:
-        if not self.status:
-            self.headers[name.lower()] = value
+    def _read_events(self) -> None:
+        for event in self._parsed.events:
+            if self.is_complete:
+                self.keeps_alive = False
+            elif isinstance(event, bytes):
+                self.body += event
+            elif event == "head":
+                self._read_head()
+            elif self.status:
+                self.keeps_alive = self._allows_reuse
+                self.is_complete = True
+        self._parsed.events.clear()
 
-    def on_headers_complete(self) -> None:
+    def _read_head(self) -> None:
         assert self._parser
         status = self._parser.get_status_code()
-        if status >= 200 and not self.status:
-            self.status = status
-            self.responded_at = now()
-            self._on_head(self)
-
-    def on_body(self, data: bytes) -> None:
-        if not self.is_complete:
-            self.body += data
-
-    def on_message_complete(self) -> None:
-        assert self._parser
-        if self.status:
-            self.keeps_alive = self._parser.should_keep_alive() and not self.is_complete
-            self.is_complete = True
+        if status < 200:
+            return
+        self.headers = {name.lower(): value for name, value in self._parsed.headers.items()}
+        # The parser has already forgotten the headers of a message without a body.
+        self._allows_reuse = len(self._parsed.events) == 1 and self._parser.should_keep_alive()
+        self.status = status
+        self.responded_at = now()
+        self._on_head(self)

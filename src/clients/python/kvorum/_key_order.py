@@ -1,11 +1,13 @@
-"""Keeps a client's requests for one key in order.
+"""Keeps a client's requests for one key in order. The caller holds the transport's mutex.
 
-So no repeat undoes a later write, and a read sees the earlier writes. The caller holds the
-transport's mutex.
+1. A write waits for earlier writes, so that no repeat undoes a later one, and for queued reads.
+2. A read waits for earlier writes, until one of them has failed an attempt. The read may need fewer
+   replicas than they do.
+3. Likewise, no write waits for a read that has failed an attempt.
 """
 
 import math
-from collections import deque
+from collections import OrderedDict
 from collections.abc import Callable
 from enum import Enum, auto
 
@@ -16,104 +18,133 @@ from ._time import now
 
 class _Kind(Enum):
     READ = auto()
-    # Conditional writes, adds and takes cannot undo each other.
+    # Conditional writes, adds and takes cannot undo each other, and run side by side.
     ATOMIC_WRITE = auto()
     PLAIN_WRITE = auto()
 
 
-class _Turn:
-    """One plain write, or consecutive requests of another kind, which run side by side."""
-
-    def __init__(self, kind: _Kind) -> None:
-        self.kind = kind
-        self.requests: dict[Request, None] = {}
-        self.has_started = False
-
-
 class _Queue:
-    def __init__(self) -> None:
-        self.turns: deque[_Turn] = deque()
+    def __init__(self, max_writes: int) -> None:
+        self.max_writes = max_writes
+        # The requests at the head, each with whether its result counts as the queue's progress.
+        self.running: dict[Request, bool] = {}
+        self.running_kind = _Kind.READ
+        # A read that passes failing writes keeps its place here, ahead of later writes.
+        self.waiting: OrderedDict[Request, _Kind] = OrderedDict()
+        self.failing_writes: set[Request] = set()
         self.served_at = -math.inf
-        self._running: Deadline | None = None
+        self._head: Deadline | None = None
         # A reserved request also waits for the earlier parts of its batch.
         self.batch_moved_at: Callable[[], float] = lambda: -math.inf
 
     def moved_at(self) -> float:
         """The running request may itself be waiting for a connection, in a queue that moves."""
         moved_at = max(self.served_at, self.batch_moved_at())
-        return max(moved_at, self._running.started_at) if self._running else moved_at
+        return max(moved_at, self._head.started_at) if self._head else moved_at
 
-    def has_writes(self) -> bool:
-        return any(turn.kind is not _Kind.READ for turn in self.turns)
-
-    def turn_for(self, kind: _Kind, *, is_urgent: bool) -> _Turn:
-        if self.turns and kind is not _Kind.PLAIN_WRITE:
-            if is_urgent and self.turns[0].kind is not _Kind.PLAIN_WRITE:
-                return self.turns[0]
-            if self.turns[-1].kind is kind:
-                return self.turns[-1]
-        self.turns.append(_Turn(kind))
-        return self.turns[-1]
+    def run(self, request: Request, *, is_progress: bool = True) -> None:
+        _give_turn(request)
+        self._head = request.deadline
+        self.running[request] = is_progress
 
     def advance(self) -> None:
-        while self.turns and not self.turns[0].requests:
-            self.turns.popleft()
-        if self.turns and not self.turns[0].has_started:
-            for request in self.turns[0].requests:
-                request.deadline.leave_queue()
-                request.has_turn = True
-                request.changed.notify_all()
-                self._running = request.deadline
-            self.turns[0].has_started = True
+        while self.waiting:
+            request, kind = next(iter(self.waiting.items()))
+            if self.running and not self._has_room_for(kind):
+                return
+            self.running_kind = kind
+            # Reads that pass must not keep restarting the timeouts of writes that cannot succeed.
+            self.run(request, is_progress=not request.has_turn)
+            del self.waiting[request]
+
+    def _has_room_for(self, kind: _Kind) -> bool:
+        if kind is not self.running_kind or kind is _Kind.PLAIN_WRITE:
+            return False
+        return kind is _Kind.READ or len(self.running) < self.max_writes
 
 
 class KeyOrder:
-    def __init__(self) -> None:
+    def __init__(self, *, max_writes: int) -> None:
+        """`max_writes` is how many writes of one key may run at once."""
+        self._max_writes = max_writes
         self._queues: dict[str, _Queue] = {}
-        self._turns: dict[Request, _Turn] = {}
+        # The reads of keys without a queue. Most meet no write, and so are spared its cost.
+        self._lone_reads: dict[str, dict[Request, None]] = {}
 
     def join(self, request: Request, *, is_urgent: bool) -> None:
         """Sets `has_turn` on the request, now or later. An urgent one overtakes reads."""
-        if request.has_turn or request in self._turns:
-            return
         operation = request.operation
-        if operation and request.write:
+        queue = self._queues.get(request.key)
+        if request.has_turn or (queue and request in queue.waiting):
+            return
+        if not operation or (is_urgent and not request.write):
+            request.has_turn = True
+            return
+        request.on_failed_attempt = self._record_failed_attempt
+        if request.write:
             kind = _Kind.PLAIN_WRITE if operation.is_plain else _Kind.ATOMIC_WRITE
-        elif operation and not is_urgent and self._has_writes(operation.key):
+        elif queue:
             kind = _Kind.READ
         else:
+            self._lone_reads.setdefault(request.key, {})[request] = None
             request.has_turn = True
             return
 
-        queue = self._queues.setdefault(operation.key, _Queue())
-        turn = queue.turn_for(kind, is_urgent=is_urgent)
-        self._turns[request] = turn
-        turn.requests[request] = None
+        queue = queue or self._create_queue(request.key)
+        if is_urgent and queue.running and queue.running_kind is not _Kind.PLAIN_WRITE:
+            queue.run(request)
+            return
+        queue.waiting[request] = kind
         queue.advance()
-        if turn.has_started:
+        if queue.failing_writes and kind is _Kind.READ:
             request.has_turn = True
-        else:
+        if not request.has_turn:
             request.deadline.enter_queue(queue.moved_at)
 
     def reserve(self, request: Request, batch_moved_at: Callable[[], float]) -> None:
         """Joins a request that will be sent later. Joining it again then changes nothing."""
+        queue = self._queues.get(request.key) or self._create_queue(request.key)
+        queue.batch_moved_at = batch_moved_at
+        # It holds no connection yet, so it must not take the place of another write.
+        queue.max_writes += 1
         self.join(request, is_urgent=False)
-        if request in self._turns:
-            self._queues[request.key].batch_moved_at = batch_moved_at
 
     def leave(self, request: Request) -> None:
         """If this is interrupted, calling it again completes it."""
-        turn = self._turns.get(request)
-        if not turn or not request.operation:
-            return
-        turn.requests.pop(request, None)
-        if queue := self._queues.get(request.operation.key):
-            if request.was_served():
+        if (reads := self._lone_reads.get(request.key)) is not None:
+            reads.pop(request, None)
+            if not reads:
+                del self._lone_reads[request.key]
+        if queue := self._queues.get(request.key):
+            if queue.running.pop(request, False) and request.was_served():
                 queue.served_at = now()
+            queue.waiting.pop(request, None)
+            queue.failing_writes.discard(request)
             queue.advance()
-            if not queue.turns:
-                del self._queues[request.operation.key]
-        del self._turns[request]
+            if not queue.running:
+                del self._queues[request.key]
 
-    def _has_writes(self, key: str) -> bool:
-        return key in self._queues and self._queues[key].has_writes()
+    def _create_queue(self, key: str) -> _Queue:
+        queue = self._queues[key] = _Queue(self._max_writes)
+        for read in self._lone_reads.pop(key, ()):
+            if not read.is_sent:
+                queue.run(read)
+        return queue
+
+    def _record_failed_attempt(self, request: Request) -> None:
+        if not request.write:
+            self.leave(request)
+            return
+        queue = self._queues[request.key]
+        if not queue.failing_writes:
+            for waiter in queue.waiting:
+                if not waiter.write:
+                    _give_turn(waiter)
+        queue.failing_writes.add(request)
+
+
+def _give_turn(request: Request) -> None:
+    if not request.has_turn:
+        request.deadline.leave_queue()
+        request.has_turn = True
+    request.changed.notify_all()

@@ -63,6 +63,7 @@ class Lease:
         at_least: Duration,
         holder: str | None,
         on_lost: Callable[[str], None],
+        client: object = None,
     ) -> None:
         if not isinstance(name, str):
             raise TypeError(f"The name of a lock must be a str, got {type(name).__name__}")
@@ -81,6 +82,8 @@ class Lease:
             holder = f"process {os.getpid()} on {socket.gethostname()}"
         self._holder = str(holder)
         self._on_lost = on_lost
+        # A blocking client that is garbage-collected would end the renewals.
+        self._client = client
 
         self.token = 0
         self.is_closed = False
@@ -94,6 +97,8 @@ class Lease:
         self._leaps = LeapDetector()
         self._may_have_slept = False
         self._keep_until = 0.0
+        self._lacks_renewer = False
+        self._retry_at = 0.0
         self._renewal_error: KvorumError | None = None
 
     def is_held(self) -> bool:
@@ -122,7 +127,9 @@ class Lease:
         )
         if self._at_least:
             self._keep_until = now() + self._at_least
-        if not self._session.runtime.spawn(self._keep_renewing, name="kvorum"):
+        has_renewer = self._session.runtime.spawn(self._keep_renewing, name="kvorum")
+        if not has_renewer and not self._session.spare_renewer.add(self._renew_or_report):
+            self._lacks_renewer = True
             _logger.warning(
                 "The lock %r is not renewed, because no thread could be started", self.name
             )
@@ -235,35 +242,41 @@ class Lease:
         transport = self._session.transport
         transport.stop_listeners.add(self._ended.notify_all)
         try:
-            retry_at = 0.0
-            while await self._wait_for_renewal(retry_at):
-                started_at = now()
-                try:
-                    await self._renew()
-                except KvorumError as error:
-                    self._renewal_error = error
-                    retry_at = started_at + min(self._duration / 10, 0.5)
+            while self.is_held():
+                check_at = await self._renew_if_due()
+                await self._ended.wait_for(lambda: not self.is_held(), check_at)
         finally:
             transport.stop_listeners.discard(self._ended.notify_all)
             self._lose("The lock's client was closed")
-            if self.loss and not transport.is_inherited:
-                _logger.warning("The lock %r was lost. %s", self.name, self.loss)
-                await transport.runtime.call_application(self._on_lost, self.loss)
+            await self._report_loss()
 
-    async def _wait_for_renewal(self, retry_at: float) -> bool:
-        """Returns whether the lock is still held when its renewal is due."""
-        while self.is_held():
-            # Where now() stops in sleep, only the cluster can tell whether the key has expired.
-            self._may_have_slept |= self._leaps.poll()
-            due_at = 0 if self._may_have_slept else self._expires_at - self._duration * 2 / 3
-            time = max(due_at, retry_at)
-            if self._owner and self._owner() is None:
-                self._lose("Its object was garbage-collected. Use `with`, or keep and close it")
-            elif now() >= time:
-                return True
-            check_at = min(time, self._expires_at, now() + _CHECK_INTERVAL)
-            await self._ended.wait_for(lambda: not self.is_held(), check_at)
-        return False
+    async def _renew_or_report(self) -> bool:
+        if not self.is_held():
+            await self._report_loss()
+            return False
+        await self._renew_if_due()
+        return True
+
+    async def _report_loss(self) -> None:
+        if self.loss and not self._session.transport.is_inherited:
+            _logger.warning("The lock %r was lost. %s", self.name, self.loss)
+            await self._session.runtime.call_application(self._on_lost, self.loss)
+
+    async def _renew_if_due(self) -> float:
+        """Returns when to check again."""
+        # Where now() stops in sleep, only the cluster can tell whether the key has expired.
+        self._may_have_slept |= self._leaps.poll()
+        due_at = 0 if self._may_have_slept else self._expires_at - self._duration * 2 / 3
+        time = max(due_at, self._retry_at)
+        if self._owner and self._owner() is None:
+            self._lose("Its `with` statement was interrupted, and its object garbage-collected")
+        elif (started_at := now()) >= time:
+            try:
+                await self._renew()
+            except KvorumError as error:
+                self._renewal_error = error
+                self._retry_at = started_at + min(self._duration / 10, 0.5)
+        return min(time, self._expires_at, now() + _CHECK_INTERVAL)
 
     async def _renew(self) -> None:
         sent_at = now()
@@ -306,6 +319,8 @@ class Lease:
         if not self.is_closed and not self.loss:
             self.loss = reason
             self._wake_renewer()
+            if self._lacks_renewer:
+                self._on_lost(reason)
 
     def _wake_renewer(self) -> None:
         if not self._session.transport.is_inherited:

@@ -11,6 +11,7 @@ from ._lease import Lease
 from ._session import Session
 from ._sessions import Sessions
 from ._time import Duration
+from ._with_statement import is_called_by_with_statement
 
 
 class LockOptions(TypedDict, total=False):
@@ -62,12 +63,10 @@ class FencedLock(_BaseLock):
     `token` is greater than that of every earlier holder.
     """
 
-    def __init__(self, lease: Lease, lost: Future[str], sessions: Sessions, client: object) -> None:
+    def __init__(self, lease: Lease, lost: Future[str], sessions: Sessions) -> None:
         super().__init__(lease)
         self._lost = lost
         self._sessions = sessions
-        # A client that is garbage-collected would end the renewals.
-        self._client = client
 
     def lost(self) -> Future[str]:
         """Completes with the reason when the lock is lost, and never after close()."""
@@ -85,7 +84,8 @@ class FencedLock(_BaseLock):
     def __enter__(self) -> Self:
         entry = object()
         try:
-            self._lease.tie_to(self)
+            if is_called_by_with_statement():
+                self._lease.tie_to(self)
             self._check_entry(entry)
         except BaseException:
             if self._is_first(entry):

@@ -4,6 +4,8 @@ Its caller may give up at any time while another thread sends it. The mutex make
 is then either reported as unknown, or never sent.
 """
 
+from collections.abc import Callable
+
 from ._deadline import Deadline
 from ._errors import (
     Json,
@@ -19,7 +21,7 @@ from ._operations import Operation
 from ._runtime import Condition
 from ._transport import Transport
 from ._values import to_json
-from ._writes import Write, packed
+from ._writes import REFUSED_ID_CODES, Write, packed
 
 
 class Request:
@@ -47,6 +49,8 @@ class Request:
 
         self.changed = Condition(transport.runtime)
         self.has_turn = False
+        self.is_sent = False
+        self.on_failed_attempt: Callable[[Request], None] | None = None
         self.request_id: str | None = None
         self.result: Result | None = None
         self.result_text = ""
@@ -71,6 +75,7 @@ class Request:
     def serialize(self, attempt: object, window: float) -> bytes:
         """The item of a batch that is about to be sent. The caller holds the mutex."""
         assert self.operation
+        self.is_sent = True
         line = self.operation.line
         if self.write and (fields := self.write.begin(attempt, window, self.deadline.remaining())):
             return b"%b,%b\n" % (line.removesuffix(b"}"), to_json(fields).removeprefix(b"{"))
@@ -99,6 +104,10 @@ class Request:
             if self.has_ended():
                 return
             is_temporary = isinstance(error, UnavailableError)
+            is_outage = is_temporary or isinstance(error, UnknownOutcomeError)
+            # A refused id is replaced at once, and is no sign that the write will fail.
+            if is_outage and error.code not in REFUSED_ID_CODES and self.on_failed_attempt:
+                self.on_failed_attempt(self)
             is_final = self.write.failed(attempt, error) if self.write else not is_temporary
             if is_final:
                 self.end(error)

@@ -1,25 +1,32 @@
 """The core of both clients: it admits calls, orders them by key, and hands them to a batcher."""
 
+import threading
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from itertools import filterfalse
 from typing import TypeVar
 
+from ._admission import Admission, Ticket
 from ._batcher import Batcher, Submission
 from ._deadline import Deadline, align_deadlines
-from ._errors import UnavailableError, closed_error
+from ._errors import closed_error
 from ._fairness import LockUse, RecentKeys, Turns, UpdatePacing
 from ._key_order import KeyOrder
 from ._operations import Operation, outcome_of
 from ._request import Request
 from ._runtime import Condition, Runtime, Work
 from ._settings import Settings
+from ._spare_renewer import SpareRenewer
 from ._stream import StreamMonitor
+from ._time import now
 from ._transport import Transport
 from ._values import Entry
 
 T = TypeVar("T")
 
 _MAX_URGENT_CALLS = 32
+_DEFAULT_CONNECTIONS = 32
+_LONGEST_WAIT_IN_HANDLER = 2.5
 
 
 class Session:
@@ -34,73 +41,115 @@ class Session:
         self.update_pacing = RecentKeys(self.transport, UpdatePacing)
         self.lock_turns = Turns(self.transport)
         self.lock_use = RecentKeys(self.transport, LockUse)
-        self._key_order = KeyOrder()
+        self.spare_renewer = SpareRenewer(self.transport)
+        self._admission = Admission(settings.connections + settings.wait_queue)
+        # A busy counter leaves a connection to the other keys.
+        self._key_order = KeyOrder(max_writes=max(settings.connections, _DEFAULT_CONNECTIONS) - 1)
         self._batcher = Batcher(self.transport, max_calls=settings.connections)
         self._urgent_batcher = Batcher(self.transport, max_calls=_MAX_URGENT_CALLS)
-        self._in_flight: set[object] = set()
+        self._in_flight: set[Ticket] = set()
         self._call_ended = Condition(runtime)
         self._is_closed = False
+        self._stops_when_idle = False
 
     def check_open(self) -> None:
         if self._is_closed:
             raise closed_error()
 
-    async def admit(self, call: Callable[[], Awaitable[T]], *, is_urgent: bool = False) -> T:
+    async def admit(
+        self,
+        call: Callable[[], Awaitable[T]],
+        ticket: Ticket | None = None,
+        *,
+        is_urgent: bool = False,
+    ) -> T:
         """Runs a call of the application, which may make several requests. close() waits for it."""
-        if not is_urgent:
-            self.check_open()
-            if len(self._in_flight) >= self.settings.connections + self.settings.wait_queue:
-                raise UnavailableError(
-                    "The request was not sent, because too many calls are waiting. "
-                    "Use batch(), or increase wait_queue"
-                )
+        ticket = ticket or Ticket()
         try:
-            self._in_flight.add(call)
-            return await call()
-        finally:
-            self._in_flight.discard(call)
-            if self._is_closed:
-                self._call_ended.notify_all()
+            self._in_flight.add(ticket)
+            if not is_urgent:
+                self.check_open()
+                with self.transport.mutex:
+                    self._admission.enter(ticket)
+            result = await call()
+            self._leave(ticket)
+        except BaseException:
+            # Unlike `finally`, this also completes a cleanup that was itself interrupted.
+            self._leave(ticket)
+            raise
+        return result
+
+    def _leave(self, ticket: Ticket) -> None:
+        with self.transport.mutex:
+            self._admission.leave(ticket)
+        self._in_flight.discard(ticket)
+        if self._is_closed:
+            self._call_ended.notify_all()
+            if self._stops_when_idle and not self._in_flight:
+                self.stop()
 
     def spawn_cleanup(self, work: Work) -> bool:
         """Starts background work for which close() waits, and returns whether it could."""
-        self._in_flight.add(work)
-        if self.runtime.spawn(lambda: self.admit(work, is_urgent=True), name="kvorum-cleanup"):
+        ticket = Ticket()
+        self._in_flight.add(ticket)
+        if self.runtime.spawn(
+            lambda: self.admit(work, ticket, is_urgent=True), name="kvorum-cleanup"
+        ):
             return True
-        self._in_flight.discard(work)
+        self._leave(ticket)
         return False
 
     async def call(self, operation: Operation, timeout: float) -> Entry | None:
         """Admits and runs one operation."""
-        return await self.admit(lambda: self.execute(operation, timeout))
+        ticket = Ticket((operation.key,))
+        return await self.admit(lambda: self.execute(operation, timeout, ticket), ticket)
 
     async def execute(
-        self, operation: Operation, timeout: float, *, is_urgent: bool = False
+        self,
+        operation: Operation,
+        timeout: float,
+        ticket: Ticket | None = None,
+        *,
+        is_urgent: bool = False,
     ) -> Entry | None:
         """Runs one operation of a call that was admitted, and raises its failure."""
         request = Request(self.transport, timeout, operation=operation)
-        await self.send([request], is_urgent=is_urgent)
+        await self.send([request], ticket, is_urgent=is_urgent)
         assert request.result is not None
         return outcome_of(operation, request.result).entry
 
-    async def send(self, requests: list[Request], *, is_urgent: bool = False) -> None:
-        """Sends requests for different keys together, and gives each its result."""
+    async def send(
+        self, requests: list[Request], ticket: Ticket | None = None, *, is_urgent: bool = False
+    ) -> None:
+        """Gives requests for different keys their results. Those that are ready travel together."""
         batcher = self._urgent_batcher if is_urgent else self._batcher
-        submission = Submission(requests)
+        submission = None
         try:
             with self.transport.mutex:
                 for request in requests:
                     self._key_order.join(request, is_urgent=is_urgent)
-            for request in requests:
-                await self._wait_for_turn(request)
-            if len(requests) > 1:
-                align_deadlines([request.deadline for request in requests])
-            if not all(map(Request.has_ended, requests)) and not self.transport.is_stopped:
-                await batcher.send(submission)
-            self._finish(batcher, submission)
+                if ticket:
+                    ticket.requests = requests
+                    if ticket.is_refused:
+                        ticket.refuse()
+            unsent = requests
+            while unsent:
+                ready, unsent = await self._wait_for_turns(unsent)
+                for request in ready:
+                    if request.write and (delay := request.write.delay()):
+                        await self.runtime.sleep(min(delay, request.deadline.remaining()))
+                if len(requests) > 1:
+                    align_deadlines([request.deadline for request in requests])
+                submission = Submission(ready)
+                if not all(map(Request.has_ended, ready)) and not self.transport.is_stopped:
+                    await batcher.send(submission)
+                batcher.withdraw(submission)
+                self._finish(ready)
         except BaseException:
             # Unlike `finally`, this also completes a cleanup that was itself interrupted.
-            self._finish(batcher, submission)
+            if submission:
+                batcher.withdraw(submission)
+            self._finish(requests)
             raise
 
     @contextmanager
@@ -116,16 +165,21 @@ class Session:
                 for request in requests:
                     self._key_order.leave(request)
 
-    async def _wait_for_turn(self, request: Request) -> None:
-        if not await request.deadline.wait_for(request.changed, lambda: request.has_turn):
-            request.give_up()
-        elif request.write and (delay := request.write.delay()):
-            await self.runtime.sleep(min(delay, request.deadline.remaining()))
-
-    def _finish(self, batcher: Batcher, submission: Submission) -> None:
-        batcher.withdraw(submission)
+    async def _wait_for_turns(self, requests: list[Request]) -> tuple[list[Request], list[Request]]:
+        """Waits until some are ready, and returns those and the rest."""
+        if all(map(_is_ready, requests)):
+            return requests, []
+        first = requests[0]
+        for request in requests:
+            request.changed = first.changed
+        if not await first.deadline.wait_for(first.changed, lambda: any(map(_is_ready, requests))):
+            first.give_up()
         with self.transport.mutex:
-            for request in submission.requests:
+            return list(filter(_is_ready, requests)), list(filterfalse(_is_ready, requests))
+
+    def _finish(self, requests: list[Request]) -> None:
+        with self.transport.mutex:
+            for request in requests:
                 request.give_up()
                 self._key_order.leave(request)
 
@@ -140,7 +194,28 @@ class Session:
             self.stop()
         await self.runtime.join()
 
+    async def close_from_handler(self) -> None:
+        """Like close(), for a signal handler or finalizer that has interrupted its thread's call.
+
+        That call stands still meanwhile, and may hold what others need. So the wait leaves them
+        time to finish afterwards, and the last one ends the background work.
+        """
+        self._is_closed = True
+        self._stops_when_idle = True
+        tickets = self._in_flight.copy()
+        own = {ticket for ticket in tickets if ticket.thread == threading.get_ident()}
+        own_keys = {key for ticket in own for key in ticket.keys}
+        others = {ticket for ticket in tickets - own if own_keys.isdisjoint(ticket.keys)}
+        deadline = now() + min(self.settings.timeout / 2, _LONGEST_WAIT_IN_HANDLER)
+        await self._call_ended.wait_for(lambda: others.isdisjoint(self._in_flight), deadline)
+        if not self._in_flight:
+            self.stop()
+
     def stop(self) -> None:
         """Like close(), but waits for nothing."""
         self._is_closed = True
         self.transport.stop()
+
+
+def _is_ready(request: Request) -> bool:
+    return request.has_turn or request.has_ended()

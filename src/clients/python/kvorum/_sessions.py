@@ -12,7 +12,7 @@ import sys
 from collections.abc import Callable, Coroutine
 from typing import Any, Concatenate, NamedTuple, ParamSpec, TypeVar
 
-from ._io.blocking import BlockingRuntime
+from ._io.blocking import BlockingRuntime, run_blocking
 from ._session import Session
 from ._settings import Settings
 
@@ -52,7 +52,7 @@ class Sessions:
         for context in self._own_contexts():
             session, runtime = self._sessions[context]
             if runtime.is_entered():
-                session.stop()
+                run_blocking(session.close_from_handler())
             else:
                 runtime.run(session.close)
 
@@ -83,4 +83,6 @@ class Sessions:
         session, runtime = self._sessions.setdefault(context, created)
         if self._closed_in_process == context.process:
             session.stop()
+        elif session is created[0]:
+            session.spare_renewer.start_if_needed()
         return session, runtime

@@ -12,6 +12,10 @@ _REFRESH_INTERVAL = 1
 # A refresh that has taken this many seconds is repeated, although it cannot be stopped.
 _REFRESH_TIMEOUT = 5
 _MAX_RUNNING_REFRESHES = 8
+# Calls wait a moment for a supplier that has been fast, because nodes count each revoked token as a
+# failed login. A forked child begins with the token that the client was created with.
+_FAST_REFRESH = 0.02
+_GRACE = 0.25
 
 
 def check_token(token: object) -> str:
@@ -21,7 +25,7 @@ def check_token(token: object) -> str:
 
 
 class Token:
-    """A fixed token, or one that is refreshed in the background while calls use the last one."""
+    """A fixed token, or one that is refreshed in the background once it is old or was rejected."""
 
     def __init__(self, runtime: Runtime, text: str, supplier: Callable[[], object] | None) -> None:
         self._runtime = runtime
@@ -31,6 +35,8 @@ class Token:
         self._running: set[object] = set()
         self._started_at = -math.inf
         self._finished_at = -math.inf
+        self._is_supplier_fast = True
+        self._grace_until = -math.inf
         self._failure = "did not return in time"
 
     @property
@@ -38,13 +44,16 @@ class Token:
         return self._supplier is not None
 
     async def get(self, deadline: float) -> str:
-        """Waits only for the very first token. It is empty if the client has none."""
+        """Falls back to the last token if a refresh is slow. It is empty if the client has none."""
         if not self._supplier:
             return self._text
         if now() - self._finished_at > _REFRESH_INTERVAL:
             await self._start_refresh()
         if not self._text:
             await self._changed.wait_for(self._is_refreshed, deadline)
+        elif not self._is_refreshed():
+            latest = now() + (deadline - now()) / 4
+            await self._changed.wait_for(self._is_refreshed, min(self._grace_until, latest))
         if not self._text:
             raise UnavailableError(
                 f"The request was not sent, because the token function {self._failure}"
@@ -65,6 +74,9 @@ class Token:
         is_under_way = not self._is_refreshed() and now() - self._started_at < _REFRESH_TIMEOUT
         if is_under_way or len(self._running) >= _MAX_RUNNING_REFRESHES:
             return
+        if self._is_supplier_fast:
+            self._grace_until = now() + _GRACE
+        self._is_supplier_fast = False
         self._started_at = now()
         if not self._runtime.spawn(self._refresh, name="kvorum-token"):
             await self._refresh()
@@ -74,6 +86,7 @@ class Token:
         assert self._supplier
         refresh = object()
         previous = self._text
+        started_at = now()
         self._running.add(refresh)
         try:
             text = check_token(await self._runtime.call_blocking(self._supplier))
@@ -84,5 +97,6 @@ class Token:
             self._failure = f"failed with {type(error).__name__}"
         finally:
             self._running.discard(refresh)
+            self._is_supplier_fast = now() - started_at < _FAST_REFRESH
             self._finished_at = now()
             self._changed.notify_all()

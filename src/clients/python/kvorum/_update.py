@@ -6,8 +6,10 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import Any, Final
 
+from ._admission import Ticket, queue_full_error
 from ._deadline import Deadline
 from ._errors import ConditionFailedError, Json, UnavailableError
+from ._fairness import LONGEST_RETRY_PAUSE
 from ._operations import Operation, Quorum, expiry_options, outcome_of
 from ._request import Request
 from ._session import Session
@@ -20,7 +22,6 @@ DELETE: Final = object()
 # The seconds for which an update delays the client's next one of its key.
 _TURN = 0.2
 _SHORTEST_RETRY_PAUSE = 0.001
-_LONGEST_RETRY_PAUSE = 0.2
 
 
 class Update:
@@ -39,6 +40,7 @@ class Update:
         self._session = session
         self._key = key
         self._get = Operation.get(key, linearizable=True)
+        self._ticket = Ticket((key,))
         self._change = change
         self._default = default
         self._expiry = expiry_options(ttl, expires)
@@ -52,7 +54,7 @@ class Update:
         self._attempted_at = now()
 
     async def run(self) -> Any:
-        value = await self._session.admit(self._retry)
+        value = await self._session.admit(self._retry, self._ticket)
         self._pacing.served_at = now()
         return value
 
@@ -67,15 +69,18 @@ class Update:
                     since=waiting_since,
                     deadline=self._deadline,
                     duration=self._plan_turn,
+                    ticket=self._ticket,
                 )
             except (ConditionFailedError, UnavailableError) as error:
+                if self._ticket.is_refused:
+                    raise queue_full_error() from None
                 duration = now() - self._attempted_at
                 if isinstance(error, UnavailableError):
-                    pause = backoff(attempt, first=0.004, longest=_LONGEST_RETRY_PAUSE)
+                    pause = backoff(attempt, first=0.004, longest=LONGEST_RETRY_PAUSE)
                 else:
                     # A growing pause would make the loser of a conflict ever less likely to win.
                     pause = max(
-                        _SHORTEST_RETRY_PAUSE, uniform(0, min(duration, _LONGEST_RETRY_PAUSE))
+                        _SHORTEST_RETRY_PAUSE, uniform(0, min(duration, LONGEST_RETRY_PAUSE))
                     )
                 if pause > self._deadline.remaining():
                     if isinstance(error, ConditionFailedError):
@@ -131,7 +136,7 @@ class Update:
 
     async def _read(self) -> ExactNumbers | None:
         request = Request(self._session.transport, self._timeout, operation=self._get)
-        await self._session.send([request])
+        await self._session.send([request], self._ticket)
         assert request.result is not None
         has_value = outcome_of(self._get, request.result).entry is not None
         return ExactNumbers(request.result_text) if has_value else None
@@ -153,7 +158,7 @@ class Update:
 
     async def _write(self, operation: Operation) -> None:
         try:
-            await self._session.execute(operation, self._timeout)
+            await self._session.execute(operation, self._timeout, self._ticket)
         except ConditionFailedError:
             self._pacing.record_conflict(self._attempted_at, now())
             raise

@@ -80,6 +80,8 @@ class MockNode(ThreadingHTTPServer):
         self.items: list[Json] = []
         self.batches: list[tuple[MockNode, list[Json]]] = []
         self.stored: dict[str, Json] = {}
+        # The operation that "store" refuses, in a way that clients retry until their deadline.
+        self.refuses = ""
         self._storing = threading.Lock()
         self.watches: list[tuple[str, str | None]] = []
         # The pieces of its event streams. None ends a stream, and a status refuses one.
@@ -102,6 +104,8 @@ class MockNode(ThreadingHTTPServer):
 
     def apply(self, item: Json) -> Json:
         """Gets, puts and deletes with their conditions. Nothing expires."""
+        if item["op"] == self.refuses:
+            return problem(503, "not_ready")
         with self._storing:
             found = self.stored.get(item["key"], {})
             if item["op"] == "get":

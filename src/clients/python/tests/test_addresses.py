@@ -50,6 +50,21 @@ def test_an_address_that_accepts_and_hangs_up_is_left(
             forwarder.shutdown()
 
 
+def test_a_silent_address_does_not_hold_up_the_next(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # No second attempt may come to the rescue.
+    monkeypatch.setattr("kvorum._endpoints._MIN_RESPONSE_TIME", 10 * LONG)
+    node = mock()
+    silent = ("::1", node.server_port)
+    # A listener whose backlog is full ignores further connections.
+    with (
+        socket.create_server(silent, family=socket.AF_INET6, backlog=0),
+        socket.create_connection(silent),
+    ):
+        assert_found(node, ["::1", "127.0.0.1"], monkeypatch)
+
+
 def assert_found(
     node: MockNode, addresses: list[str], monkeypatch: pytest.MonkeyPatch, fails_first: bool = False
 ) -> None:
@@ -57,7 +72,7 @@ def assert_found(
         return [getaddrinfo(address, port, **options)[0] for address in addresses]
 
     async def add() -> int:
-        async with AsyncKvorum(endpoint, timeout=LONG) as kv:
+        async with AsyncKvorum(endpoint, timeout=LONG, connect_timeout=10 * LONG) as kv:
             if fails_first:
                 with pytest.raises(UnavailableError):
                     await kv.add("k")
@@ -66,7 +81,7 @@ def assert_found(
     getaddrinfo, endpoint = socket.getaddrinfo, f"kv.test:{node.server_port}"
     monkeypatch.setattr(socket, "getaddrinfo", look_up)
 
-    with Kvorum(endpoint, timeout=LONG) as kv:
+    with Kvorum(endpoint, timeout=LONG, connect_timeout=10 * LONG) as kv:
         if fails_first:
             with pytest.raises(UnavailableError):
                 kv.add("k")

@@ -3,11 +3,12 @@
 import asyncio
 import threading
 import time
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
-from conftest import LONG, Mock, MockNode, until
+from conftest import LONG, Mock, MockNode, problem, until
 
 from kvorum import AsyncKvorum, Kvorum, Operation, UnavailableError, UnknownOutcomeError
 from kvorum._fairness import UpdatePacing
@@ -73,16 +74,131 @@ def test_threads_get_their_own_results_from_shared_batches(mock: Mock) -> None:
     assert max(len(items) for _, items in node.batches) > 1
 
 
-def test_a_read_follows_an_earlier_write_that_is_repeated(mock: Mock) -> None:
+def test_a_read_follows_an_earlier_write_whose_id_is_replaced(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
             await kv.put("k", "old")
-            node.script = ["drop", "store"]
+            node.script = [problem(503, "clock_skew"), "store"]
             _, value = await asyncio.gather(kv.put("k", "new"), kv.get("k"))
             assert value == "new"
 
     node = mock("store")
     asyncio.run(main())
+
+
+def test_reads_pass_writes_once_an_attempt_has_failed(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await kv.put("k", "old")
+            node.refuses = "put"
+            puts = asyncio.gather(*[kv.put("k", number) for number in range(3)])
+            assert [await asyncio.create_task(kv.get("k")), await kv.get("k")] == ["old", "old"]
+            node.refuses = ""
+            await puts
+
+    node = mock("store")
+    asyncio.run(main())
+    assert node.stored["k"]["value"] == 2
+
+
+def test_a_write_passes_a_read_whose_attempt_has_failed(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            first = asyncio.create_task(kv.put("k", 1))
+            read = asyncio.create_task(kv.get("k"))
+            await asyncio.gather(first, kv.put("k", 2))
+            node.refuses = ""
+            assert await read == 2
+
+    node = mock("store")
+    node.refuses = "get"
+    asyncio.run(main())
+
+
+def test_a_write_does_not_pass_a_queued_read(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            # The second write could share the batch of the first, which is ahead of the read.
+            calls: list[Awaitable[object]] = [
+                kv.get("a"),
+                kv.put("b", 1),
+                kv.get("k"),
+                kv.put("k", 1),
+                kv.get("k"),
+                kv.put("k", 2),
+            ]
+            assert (await asyncio.gather(*calls))[2::2] == [None, 1]
+
+    node = mock("store")
+    asyncio.run(main())
+    assert {len(items) for _, items in node.batches} == {1}
+
+
+@pytest.mark.parametrize("method", ["put", "add", "get", "update", "batch"])
+def test_a_full_queue_refuses_the_newest_calls_of_its_longest_key(mock: Mock, method: str) -> None:
+    async def main() -> list[object]:
+        async def batch(key: str, value: int) -> object:
+            return (await kv.batch([Operation.put(key, value)]))[0].entry
+
+        async with AsyncKvorum(mock().url, timeout=LONG, connections=1, wait_queue=6) as kv:
+            call: Callable[..., Awaitable[object]] = (
+                batch if method == "batch" else getattr(kv, method)
+            )
+            calls = [call(key, str if method == "update" else 1) for key in "kkkkkjjkab"]
+            return await asyncio.gather(*calls, return_exceptions=True)
+
+    errors = {
+        index: each for index, each in enumerate(asyncio.run(main())) if isinstance(each, Exception)
+    }
+    assert list(errors) == [3, 4, 7]
+    assert all(
+        isinstance(each, UnavailableError) and "wait_queue" in str(each) for each in errors.values()
+    )
+
+
+def test_a_batch_that_waits_for_one_key_does_not_hold_up_its_others(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=2 * LONG) as kv:
+            batch = kv.batch([Operation.put("stuck", 1), Operation.put("free", 1)])
+            calls = asyncio.gather(kv.add("stuck"), batch)
+            assert await asyncio.create_task(kv.get("free", timeout=LONG)) == 1
+            node.script = ["ok"]
+            assert all(outcome.succeeded for outcome in (await calls)[1])
+
+    node = mock("store")
+    node.refuses = "patch"
+    asyncio.run(main())
+
+
+def test_a_counter_that_fails_leaves_a_connection_to_other_keys(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=2 * LONG) as kv:
+            adds = asyncio.gather(*[kv.add("k") for _ in range(40)])
+            assert await asyncio.create_task(kv.get("other", timeout=LONG)) is None
+            node.script = ["ok"]
+            await adds
+
+    node = mock("store")
+    node.refuses = "patch"
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("size", [300, 300_000])
+@pytest.mark.parametrize("large", [1, 5, 9])
+def test_a_value_beyond_the_limit_fails_only_its_own_call(
+    mock: Mock, size: int, large: int
+) -> None:
+    async def main() -> list[Any]:
+        async with AsyncKvorum(node.url, timeout=LONG, max_answer_bytes=200) as kv:
+            return await asyncio.gather(*map(kv.get, node.stored), return_exceptions=True)
+
+    node = mock("store")
+    node.stored = {
+        str(number): {"value": "x" * size if number == large else number} for number in range(10)
+    }
+    results = asyncio.run(main())
+    assert results.pop(large).code == "too_large"
+    assert results == [number for number in range(10) if number != large]
 
 
 def test_a_cancelled_call_is_not_repeated_and_leaves_its_batch_to_the_others(mock: Mock) -> None:
@@ -193,7 +309,24 @@ def test_a_loop_of_updates_pauses_for_rivals_and_longer_after_conflicts() -> Non
 
     assert pause_after(writes=6) == pause_after(writes=7, gap=0.06) == 0
     assert 0.026 < pause_after(writes=7) < 0.079
-    assert 0.36 < pause_after(writes=1, conflicts=6) < 1.001
+    assert 0.36 < pause_after(writes=1, conflicts=23) < 1.001
+    assert pause_after(writes=1, conflicts=6) == 0
+
+
+@pytest.mark.parametrize(
+    ("attempt", "idle", "every"), [(0.025, 0.06, 5), (0.025, 0.1, 1), (0.3, 0.6, 2)]
+)
+def test_conflicts_on_a_mostly_free_key_cause_no_pause(
+    attempt: float, idle: float, every: int
+) -> None:
+    pacing, clock = UpdatePacing(), 0.0
+    for update in range(100):
+        assert pacing.take_pause(clock) == 0
+        if update % every == 0:
+            pacing.record_conflict(clock, clock + attempt)
+            clock += attempt
+        pacing.record_write(clock, clock + attempt)
+        clock += attempt + idle
 
 
 def test_the_winner_of_a_long_conflict_pauses_before_its_next_update(mock: Mock) -> None:
@@ -201,7 +334,7 @@ def test_the_winner_of_a_long_conflict_pauses_before_its_next_update(mock: Mock)
         changed_at.append(time.monotonic())
         if len(changed_at) == 1:
             kv.put("k", 5)
-            threading.Event().wait(0.2)
+            threading.Event().wait(0.7)
         return old + 1
 
     changed_at: list[float] = []

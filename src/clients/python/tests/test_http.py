@@ -12,7 +12,10 @@ CHUNKED = OK + b"Transfer-Encoding: chunked\r\n\r\n1\r\nh\r\n1\r\ni\r\n0\r\n\r\n
 
 def received(*pieces: bytes) -> Exchange:
     exchange = Exchange(Endpoint("http://[::1]:81/base"), "/kv", {}, on_head=lambda _: None)
-    assert exchange.serialize() == b"GET /base/kv HTTP/1.1\r\nHost: [::1]:81\r\n\r\n"
+    assert (
+        exchange.serialize()
+        == b"GET /base/kv HTTP/1.1\r\nHost: [::1]:81\r\nAccept-Encoding: identity\r\n\r\n"
+    )
     for piece in pieces:
         exchange.receive(piece)
     return exchange

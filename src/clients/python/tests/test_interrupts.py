@@ -1,8 +1,11 @@
 """Signal handlers and finalizers, at each point of a call where the interpreter can run them."""
 
 import itertools
+import signal
 import sys
+import threading
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from inspect import CO_GENERATOR
 from types import FrameType
@@ -10,7 +13,7 @@ from types import FrameType
 import pytest
 from conftest import LONG, Mock, until
 
-from kvorum import Kvorum
+from kvorum import Kvorum, RejectedError
 
 # An interrupt can fall between the creation of a coroutine or a socket and its use.
 pytestmark = pytest.mark.filterwarnings(
@@ -100,3 +103,37 @@ def test_a_finalizer_can_write_the_key_of_the_call_that_it_interrupts(mock: Mock
             assert {item["op"] for item in node.items if item["key"] == key} == {"put", "delete"}, (
                 point
             )
+
+
+def test_an_interrupt_does_not_turn_into_the_error_that_is_being_handled(mock: Mock) -> None:
+    def get_after_a_miss(key: str) -> None:
+        try:
+            raise KeyError(key)
+        except KeyError:
+            kv.get(key)
+
+    with Kvorum(mock().url, timeout=LONG) as kv:
+        assert list(at_each_point(get_after_a_miss, lambda _: interrupt()))
+
+
+def test_closing_in_a_signal_handler_lets_all_calls_finish(mock: Mock) -> None:
+    def close(*_: object) -> None:
+        closing.set()
+        kv.close()
+
+    def send_signal() -> None:
+        until(lambda: len(node.items) == 4)
+        signal.raise_signal(signal.SIGINT)
+
+    closing = threading.Event()
+    node = mock(lambda: closing.wait() and "ok")
+    kv = Kvorum(node.url, timeout=LONG, retry_writes=False)
+    previous = signal.signal(signal.SIGINT, close)
+    try:
+        with ThreadPoolExecutor(4) as threads:
+            others = threads.map(kv.add, "abc")
+            threads.submit(send_signal)
+            assert [kv.add("own"), *others] == [1] * 4
+    finally:
+        signal.signal(signal.SIGINT, previous)
+    pytest.raises(RejectedError, kv.get, "k").match("closed")

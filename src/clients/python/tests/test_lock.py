@@ -5,6 +5,7 @@ import gc
 import threading
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 
 import pytest
 from conftest import LONG, Mock, problem, until
@@ -78,14 +79,48 @@ def test_a_task_that_lost_a_shared_lock_does_not_release_its_successors(mock: Mo
     asyncio.run(main())
 
 
-def test_a_dropped_lock_is_not_renewed_unless_it_was_only_tried(mock: Mock) -> None:
+def test_a_lock_is_renewed_although_neither_it_nor_its_client_is_kept(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def connect() -> Kvorum:
+        return Kvorum(node.url, timeout=LONG, retry_writes=False)
+
     node = mock("store")
-    with Kvorum(node.url, timeout=LONG) as kv:
-        assert kv.try_lock("tried", lease=4)
-        lost = kv.lock("dropped").lost()
-        gc.collect()
-        assert "garbage-collected" in lost.result(LONG)
-        until(lambda: node.stored["lock:tried"]["value"]["renewed"])
+    assert connect().try_lock("tried")
+    assert connect().lock("dropped").token
+    ExitStack().enter_context(connect().lock("stacked"))
+    with ExitStack():
+        connect().lock("entered").__enter__()
+    gc.collect()
+    leap_a_day(monkeypatch)
+    until(lambda: [each["value"]["renewed"] for each in node.stored.values()] == [True] * 4)
+
+    node.stored.clear()
+    leap_a_day(monkeypatch)
+    until(lambda: "kvorum" not in [thread.name for thread in threading.enumerate()])
+
+
+def test_a_spare_thread_renews_the_locks_that_can_get_none(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("kvorum._spare_renewer._IS_NEEDED", True)
+    node = mock("store")
+    with Kvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+        kv.get("k")
+        monkeypatch.setattr("kvorum._io.blocking.start_thread", lambda *_, **__: None)
+        locks = [kv.lock(name, lease=600) for name in "ab"]
+        leap_a_day(monkeypatch)
+        until(lambda: all(each["value"]["renewed"] for each in node.stored.values()))
+    assert all("closed" in lock.lost().result(LONG) for lock in locks)
+
+
+def test_without_any_thread_a_loss_is_reported_once_it_is_noticed(
+    mock: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("kvorum._io.blocking.start_thread", lambda *_, **__: None)
+    with Kvorum(mock("store").url, timeout=LONG) as kv:
+        lock = kv.lock("report")
+    assert not lock.is_held() and lock.lost().done()
 
 
 def test_a_cancelled_acquisition_is_released_even_if_its_write_lands_late(mock: Mock) -> None:

@@ -63,3 +63,9 @@ def test_errors_and_locks_have_their_released_attributes(mock: Mock) -> None:
     assert (error.etag, error.value, error.expires) == ("e", 5, None)
     assert error.problem.items() >= refusal.items()
     assert kvorum.Operation.get("k").key == "k"
+
+
+def test_conditional_puts_take_the_other_conditions_of_put(mock: Mock) -> None:
+    with kvorum.Kvorum(mock().url, timeout=LONG) as kv:
+        assert kv.put_if_absent("k", 1, if_present=False)
+        assert kv.replace("k", "e", 1, if_absent=False, if_present=False)

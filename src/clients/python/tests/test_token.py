@@ -2,10 +2,11 @@
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import LONG, Mock, problem, until
+from conftest import LONG, Mock, problem, run_program, until
 
 from kvorum import AsyncKvorum, Kvorum, RejectedError
 
@@ -61,3 +62,20 @@ def test_only_the_asyncio_client_takes_a_coroutine_function(mock: Mock) -> None:
     assert node.items[0]["authorization"] == "Bearer awaited"
     untyped: Any = fetch_token
     pytest.raises(TypeError, Kvorum, node.url, token=untyped).match("AsyncKvorum")
+
+
+def test_a_forked_child_sends_the_token_that_is_in_the_file_now(mock: Mock, tmp_path: Path) -> None:
+    code = f"""
+import pathlib
+kvorum._token._GRACE = 30
+file = pathlib.Path({str(tmp_path / "token")!r})
+file.write_text("revoked")
+kv = kvorum.Kvorum(sys.argv[1], token_file=file, timeout=30)
+file.write_text("valid")
+read = pathlib.Path.read_text
+pathlib.Path.read_text = lambda *arguments: threading.Event().wait(0.01) or read(*arguments)
+os.wait() if os.fork() else kv.get("k")
+"""
+    node = mock()
+    assert run_program(code, node) == ("", "")
+    assert {item["authorization"] for item in node.items} == {"Bearer valid"}

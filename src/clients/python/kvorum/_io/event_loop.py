@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import math
-import ssl
+import socket
 from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from typing import Any, TypeVar, cast
@@ -14,7 +14,9 @@ from .._http import Exchange
 from .._runtime import Network, Work
 from .._settings import Settings
 from .pool import Pool
+from .sockets import HEAD_START, create_socket, poll
 from .threads import Address, call_in_thread, resolve
+from .tls import offer_http1
 
 T = TypeVar("T")
 
@@ -72,7 +74,11 @@ class _Connection(asyncio.Protocol):
         return self._transport is not None and not self._transport.get_write_buffer_size()
 
     def is_alive(self) -> bool:
-        return self._transport is not None and not self._transport.is_closing()
+        """Asks the socket, because a loop that stood still has not yet heard of its end."""
+        if not self._transport or self._transport.is_closing():
+            return False
+        connected = self._transport.get_extra_info("socket")
+        return connected is not None and not poll({connected.fileno(): False}, timeout=0)
 
     def wake(self) -> None:
         if self.waiter:
@@ -114,36 +120,71 @@ class _Connection(asyncio.Protocol):
 
     async def _connect(self, exchange: Exchange) -> None:
         try:
-            await self._try_each_address(exchange)
+            timeout = self._settings.connect_timeout
+            addresses = await _wait_for(asyncio.wrap_future(resolve(exchange.endpoint)), timeout)
+            if exchange.endpoint.uses_tls:
+                timeout *= 2
+            timeout += HEAD_START * (len(addresses) - 1)
+            opening = self._open_transport(exchange, addresses)
+            await _wait_for(self._runtime.create_task(opening, name="kvorum-connect"), timeout)
         except OSError as error:
             if self._exchange:
                 exchange.fail(error)
             self.wake()
 
-    async def _try_each_address(self, exchange: Exchange) -> None:
-        lookup = asyncio.wrap_future(resolve(exchange.endpoint))
-        *others, last = addresses = await _wait_for(lookup, self._settings.connect_timeout)
-        timeout = self._settings.connect_timeout / len(addresses)
-        for address in others:
+    async def _open_transport(self, exchange: Exchange, addresses: list[Address]) -> None:
+        while True:
+            connected, address = await self._race(exchange, addresses.copy())
+            tls: dict[str, Any] = {}
+            if exchange.endpoint.uses_tls:
+                assert self._settings.ssl_context
+                context = offer_http1(self._settings.ssl_context)
+                tls = {"ssl": context, "server_hostname": exchange.endpoint.host}
             try:
-                await self._connect_to(exchange, address, timeout)
+                await self._runtime.loop.create_connection(lambda: self, sock=connected, **tls)
                 return
-            except OSError as error:
-                # The next address's refusal would hide what is wrong with the certificate.
-                if isinstance(error, ssl.SSLError):
+            except ConnectionError:
+                addresses.remove(address)
+                if not addresses:
                     raise
-        await self._connect_to(exchange, last, timeout)
 
-    async def _connect_to(self, exchange: Exchange, address: Address, timeout: float) -> None:
-        _, (host, port, *_) = address
-        exchange.try_address(host)
-        endpoint = exchange.endpoint
-        tls: dict[str, Any] = {}
-        if endpoint.uses_tls:
-            tls = {"ssl": self._settings.ssl_context, "server_hostname": endpoint.host}
-            timeout += self._settings.connect_timeout
-        connecting = self._runtime.loop.create_connection(lambda: self, host, port, **tls)
-        await _wait_for(self._runtime.create_task(connecting, name="kvorum-connect"), timeout)
+    async def _race(
+        self, exchange: Exchange, untried: list[Address]
+    ) -> tuple[socket.socket, Address]:
+        """Returns the socket that connects first."""
+        racing: dict[asyncio.Task[socket.socket], Address] = {}
+        try:
+            while True:
+                if untried:
+                    _, (host, *_) = address = untried.pop(0)
+                    exchange.try_address(host)
+                    task = self._runtime.create_task(_open_socket(address), name="kvorum-connect")
+                    racing[task] = address
+                ended, _ = await asyncio.wait(
+                    racing,
+                    timeout=HEAD_START if untried else None,
+                    return_when=asyncio.FIRST_COMPLETED,
+                )
+                for task in ended:
+                    _, (host, *_) = address = racing.pop(task)
+                    if not task.exception() or not (racing or untried):
+                        exchange.try_address(host)
+                        return task.result(), address
+        finally:
+            for task in racing:
+                if not task.cancel() and not task.cancelled() and not task.exception():
+                    task.result().close()
+
+
+async def _open_socket(address: Address) -> socket.socket:
+    family, target = address
+    created = create_socket(family)
+    try:
+        await asyncio.get_running_loop().sock_connect(created, target)
+    except BaseException:
+        created.close()
+        raise
+    return created
 
 
 async def _wait_for(future: asyncio.Future[T], timeout: float) -> T:

@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Generator, Sequence
 from contextlib import suppress
+from typing import Any
 
 from .._endpoints import Endpoint
 from .._errors import closed_error
@@ -19,8 +20,10 @@ from .._settings import Settings
 from .._time import now
 from .pool import Pool
 from .threads import Address, resolve
-from .tls import Tls
+from .tls import Tls, offer_http1
 
+# How long an address of a host has before the next one is tried beside it, as in RFC 8305.
+HEAD_START = 0.25
 _READ_BYTES = 1 << 16
 _LOOKUP_POLL_INTERVAL = 0.002
 _LONGEST_POLL = 3600
@@ -30,7 +33,9 @@ _Steps = Generator[float, bool, None]
 
 
 class _Connection:
-    socket: socket.socket | None = None
+    _socket: socket.socket | None = None
+    # All open sockets. There are several only while addresses race to connect.
+    sockets: tuple[socket.socket, ...] = ()
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
@@ -39,18 +44,17 @@ class _Connection:
         self._closing = threading.RLock()
         self._tls: Tls | None = None
         self._unsent = bytearray()
-        self._is_connecting = False
         self._steps: _Steps | None = None
         self.resume_at = math.inf
 
     def __del__(self) -> None:
         """A signal handler's exception can drop a connection on its way to or from the pool."""
-        if self.socket:
-            self.socket.close()
+        for each in self.sockets:
+            each.close()
 
     @property
     def wants_to_write(self) -> bool:
-        return self._is_connecting or bool(self._unsent)
+        return not self._socket or bool(self._unsent)
 
     def start(self, exchange: Exchange) -> None:
         self._steps = self._run(exchange)
@@ -67,25 +71,30 @@ class _Connection:
 
     def is_alive(self) -> bool:
         """An idle connection has nothing to read but its end."""
-        return not _poll([self], timeout=0)
+        return self._socket is not None and not poll({self._socket.fileno(): False}, timeout=0)
 
     def wake(self) -> None:
         # A forked child shares the connection with its parent.
         if self._process == os.getpid():
-            with self._closing, suppress(OSError):
-                if self.socket:
-                    self.socket.shutdown(socket.SHUT_RDWR)
+            with self._closing:
+                for each in self.sockets:
+                    with suppress(OSError):
+                        each.shutdown(socket.SHUT_RDWR)
 
     def close(self) -> None:
         # Without the shutdown, the copy in a forked child would keep the connection open.
         self.wake()
+        self._close_sockets(self.sockets)
+
+    def _close_sockets(self, unwanted: Sequence[socket.socket]) -> None:
         with self._closing:
-            if self.socket:
-                self.socket.close()
+            for each in unwanted:
+                each.close()
+            self.sockets = tuple([each for each in self.sockets if each not in unwanted])
 
     def _run(self, exchange: Exchange) -> _Steps:
         try:
-            if not self.socket:
+            if not self._socket:
                 yield from self._connect(exchange)
                 if exchange.endpoint.uses_tls:
                     yield from self._handshake(exchange.endpoint)
@@ -108,39 +117,56 @@ class _Connection:
             if now() > deadline:
                 raise ConnectionError("the name lookup timed out")
             yield now() + _LOOKUP_POLL_INTERVAL
-        *others, last = addresses = lookup.result()
-        timeout = self._settings.connect_timeout / len(addresses)
-        for address in others:
-            try:
-                yield from self._connect_to(exchange, address, timeout)
-                return
-            except OSError:
-                self.close()
-        yield from self._connect_to(exchange, last, timeout)
+        yield from self._race(exchange, lookup.result())
 
-    def _connect_to(self, exchange: Exchange, address: Address, timeout: float) -> _Steps:
-        family, target = address
-        exchange.try_address(target[0])
-        self.socket = socket.socket(family, socket.SOCK_STREAM)
-        self.socket.setblocking(False)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with suppress(BlockingIOError):
-            self.socket.connect(target)
-        self._is_connecting = True
-        is_ready = yield now() + timeout
-        self._is_connecting = False
-        code = (
-            self.socket.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
-            if is_ready
-            else errno.ETIMEDOUT
-        )
-        if code:
-            raise OSError(code, os.strerror(code))
+    def _race(self, exchange: Exchange, untried: list[Address]) -> _Steps:
+        """Keeps the socket that connects first."""
+        hosts: dict[socket.socket, str] = {}
+        code = 0
+        while untried or self.sockets:
+            if untried:
+                family, target = untried.pop(0)
+                exchange.try_address(target[0])
+                deadline = now() + (HEAD_START if untried else self._settings.connect_timeout)
+                try:
+                    hosts[self._begin_connecting(family, target)] = target[0]
+                except OSError as error:
+                    if not error.errno:
+                        raise
+                    code = error.errno
+                    continue
+            is_ready = yield deadline
+            if not is_ready and not untried:
+                code = errno.ETIMEDOUT
+                break
+            ready = poll({each.fileno(): True for each in self.sockets}, timeout=0)
+            for ended in [each for each in self.sockets if each.fileno() in ready]:
+                code = ended.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
+                if not code:
+                    exchange.try_address(hosts[ended])
+                    self._close_sockets([each for each in self.sockets if each is not ended])
+                    self._socket = ended
+                    return
+                self._close_sockets([ended])
+        raise OSError(code, os.strerror(code))
+
+    def _begin_connecting(
+        self, family: socket.AddressFamily, target: tuple[Any, ...]
+    ) -> socket.socket:
+        created = create_socket(family)
+        self.sockets += (created,)
+        try:
+            with suppress(BlockingIOError):
+                created.connect(target)
+        except OSError:
+            self._close_sockets([created])
+            raise
+        return created
 
     def _handshake(self, endpoint: Endpoint) -> _Steps:
         assert self._settings.ssl_context
         deadline = now() + self._settings.connect_timeout
-        self._tls = Tls(self._settings.ssl_context, endpoint.host)
+        self._tls = Tls(offer_http1(self._settings.ssl_context), endpoint.host)
         self._unsent += self._tls.handshake(b"")
         while not self._tls.is_established:
             self._send()
@@ -154,18 +180,18 @@ class _Connection:
                 self._unsent += self._tls.handshake(data)
 
     def _send(self) -> None:
-        assert self.socket
+        assert self._socket
         if self._unsent:
             # A server can refuse a large body and hang up. Its response is still there to be read.
             with suppress(BlockingIOError, ConnectionError):
-                sent = self.socket.send(self._unsent)
+                sent = self._socket.send(self._unsent)
                 del self._unsent[:sent]
 
     def _receive(self) -> bytes | None:
         """Returns None if nothing has arrived."""
-        assert self.socket
+        assert self._socket
         try:
-            return self.socket.recv(_READ_BYTES)
+            return self._socket.recv(_READ_BYTES)
         except BlockingIOError:
             return None
 
@@ -188,13 +214,19 @@ class SocketNetwork(Pool[_Connection]):
 
     async def wait(self, exchanges: Sequence[Exchange], timeout: float) -> None:
         connections = []
+        owners = {}
+        descriptors = {}
         for exchange in exchanges:
             if exchange.has_ended:
                 return
             connection = self._active[exchange]
             connections.append(connection)
             timeout = min(timeout, connection.resume_at - now())
-        ready = _poll(connections, timeout=min(max(timeout, 0), _LONGEST_POLL))
+            for each in connection.sockets:
+                owners[each.fileno()] = connection
+                descriptors[each.fileno()] = connection.wants_to_write
+        timeout = min(max(timeout, 0), _LONGEST_POLL)
+        ready = [owners[descriptor] for descriptor in poll(descriptors, timeout=timeout)]
         self._check_process()
         for connection in connections:
             if connection in ready or now() >= connection.resume_at:
@@ -206,18 +238,24 @@ class SocketNetwork(Pool[_Connection]):
             raise closed_error()
 
 
-def _poll(connections: list[_Connection], *, timeout: float) -> list[_Connection]:
-    """Waits until some of the connections are ready, and returns those."""
-    by_descriptor = {each.socket.fileno(): each for each in connections if each.socket}
-    if not by_descriptor:
+def create_socket(family: socket.AddressFamily) -> socket.socket:
+    created = socket.socket(family, socket.SOCK_STREAM)
+    created.setblocking(False)
+    created.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return created
+
+
+def poll(descriptors: dict[int, bool], *, timeout: float) -> list[int]:
+    """Waits until some can be read, or written if their value is true, and returns those."""
+    if not descriptors:
         time.sleep(timeout)
         return []
     # Windows and eventlet have no poll(). Elsewhere, select() fails beyond descriptor 1023.
     if not hasattr(select, "poll"):
-        writers = [descriptor for descriptor, each in by_descriptor.items() if each.wants_to_write]
-        readable, writable, failed = select.select(list(by_descriptor), writers, writers, timeout)
-        return [by_descriptor[descriptor] for descriptor in (*readable, *writable, *failed)]
+        writers = [descriptor for descriptor, writes in descriptors.items() if writes]
+        readable, writable, failed = select.select(list(descriptors), writers, writers, timeout)
+        return [*readable, *writable, *failed]
     poller = select.poll()
-    for descriptor, each in by_descriptor.items():
-        poller.register(descriptor, select.POLLIN | (select.POLLOUT if each.wants_to_write else 0))
-    return [by_descriptor[descriptor] for descriptor, _ in poller.poll(timeout * 1000)]
+    for descriptor, writes in descriptors.items():
+        poller.register(descriptor, select.POLLIN | (select.POLLOUT if writes else 0))
+    return [descriptor for descriptor, _ in poller.poll(timeout * 1000)]

@@ -6,6 +6,12 @@ from contextlib import suppress
 _RECORD_BYTES = 1 << 14
 
 
+def offer_http1(context: ssl.SSLContext) -> ssl.SSLContext:
+    """To be called for each connection, because a library that shares the context may offer h2."""
+    context.set_alpn_protocols(["http/1.1"])
+    return context
+
+
 class Tls:
     def __init__(self, context: ssl.SSLContext, host: str) -> None:
         self._incoming = ssl.MemoryBIO()
