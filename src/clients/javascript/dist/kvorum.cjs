@@ -62,12 +62,18 @@ function checkDuration(name, value, { min = 1 } = {}) {
   const given = typeof value === "number" ? value : typeName(value);
   throw new RangeError(`${name} must be a number of milliseconds, at least ${min}, got ${given}`);
 }
+function toText(name, value) {
+  const text = String(value);
+  const isMisread = text.startsWith("[object ") || /^(Null|RegExp|Symbol|.*Function)$/.test(typeName(value));
+  if (isMisread) checkType(name, value, "string");
+  return text;
+}
 function checkLimit(name, value) {
   if (Number(value) >= 0) return Number(value);
   throw new RangeError(`${name} must be a number, at least 0, got ${value}`);
 }
 function checkFlag(name, value) {
-  if (typeof value === "string" && value !== "" && value !== "true") {
+  if (typeof value === "string" && /^(false|f|no|n|off|0|null|undefined)$/i.test(value.trim())) {
     throw new TypeError(`${name} must be true or false, got a string`);
   }
   return Boolean(value);
@@ -586,6 +592,8 @@ var RetryableWrite = class {
 var CALL_OPTIONS = ["timeout", "signal"];
 var Call = class {
   isDone = false;
+  /** Whether the call has yet to join a batch. */
+  isQueued = true;
   /** Whether a node has sent a result for this call, even if that was a failure. */
   wasAnswered = false;
   /** Whether the call has ended for another reason than an outage, a timeout or an abort. */
@@ -595,6 +603,11 @@ var Call = class {
    * @type {(() => void) | undefined}
    */
   onDone;
+  /**
+   * Is called when an attempt has met an outage.
+   * @type {(() => void) | undefined}
+   */
+  onFailedAttempt;
   /** @type {Deferred<Result>} */
   #result = new Deferred();
   /** @type {Stage | undefined} */
@@ -647,12 +660,21 @@ var Call = class {
   receive(attempt, result) {
     const { error } = result;
     if (this.isDone) return;
+    const isOutage = error instanceof UnavailableError || error instanceof UnknownOutcomeError;
+    if (isOutage && !REFUSED_ID_CODES.includes(error.code)) this.onFailedAttempt?.();
     if (this.#isDecidedBy(attempt, result)) {
       this.wasServed = !(error instanceof UnknownOutcomeError);
       this.finish(error?.code === "not_found" ? {} : result);
     } else if (error instanceof UnavailableError && isProblem(error.problem)) {
       this.#lastRefusal = error.problem;
     }
+  }
+  /**
+   * A call that was sent runs on, because its outcome would otherwise be unknown.
+   * @param {KvorumError} error
+   */
+  refuse(error) {
+    if (this.isQueued) this.finish({ error });
   }
   /** Fails the call with a summary of its attempts. */
   giveUp() {
@@ -1221,14 +1243,105 @@ var Cluster = class {
   }
 };
 
+// src/admission.js
+var queueFullError = () => new UnavailableError(
+  "The request was not sent, because too many calls are waiting. Use batch(), or increase waitQueue"
+);
+var Ticket = class {
+  /** @type {UnavailableError | undefined} */
+  refusal;
+  /** @type {Waiter[]} */
+  #waiters = [];
+  /** @param {string[]} keys without duplicates */
+  constructor(keys) {
+    this.keys = keys;
+  }
+  /** @param {Waiter} waiter is told if the place is lost, or was already */
+  attach(waiter) {
+    if (this.refusal) waiter.refuse(this.refusal);
+    else this.#waiters.push(waiter);
+  }
+  refuse() {
+    this.refusal = queueFullError();
+    for (const waiter of this.#waiters) waiter.refuse(this.refusal);
+  }
+};
+var Admission = class {
+  #room;
+  /**
+   * Each key's tickets, oldest first.
+   * @type {Map<string, Ticket[]>}
+   */
+  #byKey = /* @__PURE__ */ new Map();
+  /**
+   * The keys with at least two tickets, those with at least three, and so on up to the busiest.
+   * @type {Set<string>[]}
+   */
+  #busyKeys = [];
+  /** @param {number} limit */
+  constructor(limit) {
+    this.#room = limit;
+  }
+  /** @param {string[]} keys without duplicates */
+  enter(keys) {
+    if (this.#room <= 0) this.#makeRoom(keys);
+    this.#room--;
+    const ticket = new Ticket(keys);
+    for (const key of keys) {
+      const tickets = this.#byKey.get(key);
+      if (tickets) {
+        (this.#busyKeys[tickets.length - 1] ??= /* @__PURE__ */ new Set()).add(key);
+        tickets.push(ticket);
+      } else {
+        this.#byKey.set(key, [ticket]);
+      }
+    }
+    return ticket;
+  }
+  /** @param {Ticket} ticket */
+  leave(ticket) {
+    if (ticket.refusal) return;
+    this.#room++;
+    for (const key of ticket.keys) {
+      const tickets = this.#ticketsOf(key);
+      if (tickets.length === 1) {
+        this.#byKey.delete(key);
+        continue;
+      }
+      tickets.splice(tickets.indexOf(ticket), 1);
+      this.#busyKeys[tickets.length - 1].delete(key);
+      if (this.#busyKeys.at(-1)?.size === 0) this.#busyKeys.pop();
+    }
+  }
+  /** @param {string[]} keys the newcomer's */
+  #makeRoom(keys) {
+    const [busiest] = this.#busyKeys.at(-1) ?? [];
+    const longest = this.#ticketsOf(busiest);
+    const newest = longest.at(-1);
+    if (!newest || keys.some((key) => this.#ticketsOf(key).length + 1 >= longest.length))
+      throw queueFullError();
+    this.leave(newest);
+    newest.refuse();
+  }
+  /** @param {string} key */
+  #ticketsOf(key) {
+    return this.#byKey.get(key) ?? [];
+  }
+};
+
 // src/ordering.js
 var KeyQueues = class {
   /** @type {Map<string, KeyQueue>} */
   #queues = /* @__PURE__ */ new Map();
-  #maxRunning;
-  /** @param {number} maxRunning how many writes of one key may run at once */
-  constructor(maxRunning) {
-    this.#maxRunning = maxRunning;
+  #outbox;
+  #maxWrites;
+  /**
+   * @param {import('./outbox.js').Outbox} outbox that of the application's calls
+   * @param {number} maxWrites how many writes of one key may run at once
+   */
+  constructor(outbox, maxWrites) {
+    this.#outbox = outbox;
+    this.#maxWrites = maxWrites;
   }
   /**
    * @param {string} key
@@ -1237,34 +1350,35 @@ var KeyQueues = class {
    */
   add(key, call, placement) {
     let queue = this.#queues.get(key);
-    if (!queue && placement.isBlocking) {
-      queue = new KeyQueue(this.#maxRunning, () => this.#queues.delete(key));
+    if (!queue && (call.write || placement.hasSuccessor)) {
+      queue = new KeyQueue(this.#maxWrites, () => this.#queues.delete(key));
       this.#queues.set(key, queue);
+      for (const read of this.#outbox.readsOf(key)) queue.add(read, {});
     }
     if (queue) queue.add(call, placement);
-    else placement.outbox.add(call);
+    else placement.outbox?.add(call);
   }
 };
 var KeyQueue = class {
   #progress = new ChainedProgress();
-  #maxRunning;
+  #maxWrites;
   #onEmpty;
-  #nextPosition = 0;
   /**
-   * The blocking calls that have started. They precede all that wait.
+   * The calls at the head. They precede all that wait.
    * @type {Map<Call, Slot>}
    */
   #running = /* @__PURE__ */ new Map();
-  /** @type {Map<Call, Slot>} */
-  #waiting = /* @__PURE__ */ new Map();
-  /** @type {Map<Call, Slot>} */
-  #waitingReads = /* @__PURE__ */ new Map();
   /**
-   * @param {number} maxRunning
+   * A read that passes failing writes keeps its place here, ahead of later writes.
+   * @type {Map<Call, Slot>}
+   */
+  #waiting = /* @__PURE__ */ new Map();
+  /**
+   * @param {number} maxWrites
    * @param {() => void} onEmpty
    */
-  constructor(maxRunning, onEmpty) {
-    this.#maxRunning = maxRunning;
+  constructor(maxWrites, onEmpty) {
+    this.#maxWrites = maxWrites;
     this.#onEmpty = onEmpty;
   }
   get servedAt() {
@@ -1274,52 +1388,87 @@ var KeyQueue = class {
    * @param {Call} call
    * @param {Placement} placement
    */
-  add(call, { outbox, isBlocking, isExclusive }) {
-    const queue = isBlocking ? this.#waiting : this.#waitingReads;
-    queue.set(call, { outbox, isExclusive, position: this.#nextPosition++ });
+  add(call, placement) {
+    const slot = { placement, kind: kindOf(call, placement), hasPassed: false, isFailing: false };
+    call.onFailedAttempt = () => this.#recordFailedAttempt(call, slot);
+    call.onDone = () => {
+      if (call.wasServed && !slot.hasPassed) this.#progress.recordServed();
+      if (call.write) call.write.afterWindows(() => this.remove(call));
+      else this.remove(call);
+    };
+    if ((this.#waiting.size === 0 || placement.isUrgent) && this.#hasRoomFor(slot)) {
+      this.#start(call, slot);
+      return;
+    }
+    this.#waiting.set(call, slot);
     call.moveTo(this);
-    this.#advance();
+    if (!call.write && this.#isFailing()) letPass(call, slot);
   }
   /** @param {Call} call */
   remove(call) {
-    this.#running.delete(call);
-    this.#waiting.delete(call);
-    this.#waitingReads.delete(call);
-    this.#advance();
+    if (!this.#running.delete(call) && !this.#waiting.delete(call)) return;
+    for (const [next, slot] of this.#waiting) {
+      if (!this.#hasRoomFor(slot)) break;
+      this.#waiting.delete(next);
+      this.#start(next, slot);
+    }
     if (this.#running.size === 0) this.#onEmpty();
   }
-  #advance() {
-    for (const [call, { outbox, position }] of this.#waitingReads) {
-      const [oldest] = this.#running.size > 0 ? this.#running.values() : this.#waiting.values();
-      if (oldest && oldest.position < position) break;
-      this.#waitingReads.delete(call);
-      outbox.add(call);
-    }
-    for (const [call, slot] of this.#waiting) {
-      const [running] = this.#running.values();
-      const conflicts = running && (running.isExclusive || slot.isExclusive);
-      if (conflicts || this.#running.size === this.#maxRunning) break;
-      this.#start(call, slot);
-    }
+  /** @param {Slot} slot */
+  #hasRoomFor({ kind, placement }) {
+    const [head] = this.#running.values();
+    if (!head) return true;
+    if (head.kind === "exclusive") return false;
+    if (placement.isUrgent) return true;
+    return kind === head.kind && (kind === "read" || this.#running.size < this.#maxWrites);
   }
   /**
    * @param {Call} call
    * @param {Slot} slot
    */
   #start(call, slot) {
-    const { write } = call;
-    this.#waiting.delete(call);
     this.#running.set(call, slot);
-    if (write) write.concurrentCalls = this.#running;
-    call.onDone = () => {
-      if (call.wasServed) this.#progress.recordServed();
-      if (write) write.afterWindows(() => this.remove(call));
-      else this.remove(call);
-    };
-    slot.outbox.add(call);
+    if (call.write) call.write.concurrentCalls = this.#running;
+    if (slot.hasPassed) return;
+    slot.placement.outbox?.add(call);
     this.#progress.setHead(call.deadline);
   }
+  /** A write that has ended, and only waits for its window, says nothing about those behind it. */
+  #isFailing() {
+    for (const [call, { isFailing }] of this.#running) {
+      if (!call.write) return false;
+      if (isFailing) return !call.isDone || !this.#hasWaitingWrite();
+    }
+    return false;
+  }
+  #hasWaitingWrite() {
+    for (const { write } of this.#waiting.keys()) {
+      if (write) return true;
+    }
+    return false;
+  }
+  /**
+   * @param {Call} call
+   * @param {Slot} slot
+   */
+  #recordFailedAttempt(call, slot) {
+    if (!call.write) {
+      if (!slot.placement.hasSuccessor) this.remove(call);
+    } else if (!slot.isFailing) {
+      slot.isFailing = true;
+      for (const [waiter, itsSlot] of this.#waiting) letPass(waiter, itsSlot);
+    }
+  }
 };
+function kindOf({ write, operation }, { hasSuccessor }) {
+  if (!write) return "read";
+  return operation?.plain || hasSuccessor ? "exclusive" : "atomic";
+}
+function letPass(call, slot) {
+  if (call.write || slot.hasPassed || slot.placement.hasPredecessor) return;
+  slot.hasPassed = true;
+  slot.placement.outbox?.add(call);
+}
 
 // src/json.js
 var STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -1903,6 +2052,11 @@ var Outbox = class {
   #connections;
   /** @type {Set<Call>} */
   #queue = /* @__PURE__ */ new Set();
+  /**
+   * The queue's reads by key. Only writes need this index, so the first of them builds it.
+   * @type {Map<string, Set<Call>> | undefined}
+   */
+  #reads;
   /** @type {Map<Batch, { isExplicit: boolean }>} */
   #inFlight = /* @__PURE__ */ new Map();
   #callLimit = MIN_CALLS_IN_FLIGHT;
@@ -1921,12 +2075,37 @@ var Outbox = class {
   add(call) {
     call.moveTo(this);
     this.#queue.add(call);
+    this.#index(call);
     this.#scheduleFlush();
   }
   /** @param {Call} call */
   remove(call) {
     this.#queue.delete(call);
-    if (this.#queue.size === 0) this.#stopLingering();
+    if (this.#queue.size === 0) {
+      this.#stopLingering();
+      this.#reads = void 0;
+    } else if (this.#reads && call.operation) {
+      const reads = this.#reads.get(call.operation.key);
+      if (reads?.delete(call) && reads.size === 0) this.#reads.delete(call.operation.key);
+    }
+  }
+  /**
+   * Returns the key's reads that have yet to be sent.
+   * @param {string} key
+   * @returns {Iterable<Call>}
+   */
+  readsOf(key) {
+    if (!this.#reads) {
+      this.#reads = /* @__PURE__ */ new Map();
+      for (const call of this.#queue) this.#index(call);
+    }
+    return this.#reads.get(key) ?? [];
+  }
+  /** @param {Call} call */
+  #index(call) {
+    if (!this.#reads || call.write || !call.operation) return;
+    const { key } = call.operation;
+    this.#reads.set(key, (this.#reads.get(key) ?? /* @__PURE__ */ new Set()).add(call));
   }
   #scheduleFlush() {
     if (this.#isFlushScheduled || this.#queue.size === 0) return;
@@ -1968,7 +2147,8 @@ var Outbox = class {
       const fits = first.part || calls.length < maxCalls && bytes + call.bytes <= MAX_BATCH_BYTES;
       const key = call.operation?.key;
       if (call === first || fits && this.#mayShare(first, call) && !writtenKeys.has(key)) {
-        this.#queue.delete(call);
+        this.remove(call);
+        call.isQueued = false;
         calls.push(call);
         bytes += call.bytes;
         if (call.write) writtenKeys.add(key);
@@ -2223,12 +2403,14 @@ var FAILED_LOGIN_STATUSES = [401, 429];
 var Item = class {
   /** @type {Call | undefined} */
   call;
+  /** Whether its batch has an earlier write of its key. */
+  followsWrite = false;
   #dispatcher;
   #options;
   /**
    * @param {Dispatcher} dispatcher
    * @param {Operation} operation
-   * @param {CallOptions} options
+   * @param {DispatchOptions} options
    */
   constructor(dispatcher, operation, options) {
     this.operation = operation;
@@ -2241,7 +2423,8 @@ var Item = class {
     const { pendingItems } = this.#dispatcher;
     pendingItems.startEarlier(this.operation.key, this);
     pendingItems.delete(this);
-    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part });
+    const hasPredecessor = this.followsWrite && !part;
+    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part, hasPredecessor });
     return this.call;
   }
 };
@@ -2280,7 +2463,13 @@ var PendingItems = class {
 async function runBatch(dispatcher, operations, options) {
   const { pendingItems } = dispatcher;
   const items = operations.map((operation) => new Item(dispatcher, operation, options));
-  for (const item of items) pendingItems.add(item);
+  const writtenKeys = /* @__PURE__ */ new Set();
+  for (const item of items) {
+    const { op, key } = item.operation;
+    item.followsWrite = writtenKeys.has(key);
+    if (op !== "get") writtenKeys.add(key);
+    pendingItems.add(item);
+  }
   const unsentError = await sendParts(items);
   for (const item of items) pendingItems.delete(item);
   const outcomes = [];
@@ -2371,38 +2560,37 @@ var Dispatcher = class {
   #outbox;
   /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
   #urgentOutbox;
-  #admitted = 0;
+  #admission;
   #running = 0;
   #drained = new Deferred();
-  #admission = new AbortController();
+  #intake = new AbortController();
   /** Aborts when the client begins to close. */
-  closing = this.#admission.signal;
+  closing = this.#intake.signal;
   pendingItems = new PendingItems();
   /** @param {import('./cluster.js').Cluster} cluster */
   constructor(cluster) {
     this.cluster = cluster;
-    this.#keyQueues = new KeyQueues(Math.max(DEFAULT_CONNECTIONS, cluster.settings.connections));
-    this.#outbox = new Outbox(cluster, cluster.settings.connections);
+    const { connections, waitQueue } = cluster.settings;
+    this.#admission = new Admission(connections + waitQueue);
+    this.#outbox = new Outbox(cluster, connections);
+    this.#keyQueues = new KeyQueues(this.#outbox, Math.max(DEFAULT_CONNECTIONS, connections) - 1);
     this.#urgentOutbox = new Outbox(cluster, DEFAULT_CONNECTIONS);
   }
   /**
    * Runs the application's work, unless the client is closing or has too much of it.
    * @template T
-   * @param {() => Promise<T>} work
+   * @param {(ticket: Ticket) => Promise<T>} work
+   * @param {string[]} [keys] the distinct keys for which it may have to wait
    */
-  async admit(work) {
-    const { connections, waitQueue } = this.cluster.settings;
+  async admit(work, keys = []) {
     if (this.closing.aborted) throw closedError();
-    if (this.#admitted >= connections + waitQueue) {
-      throw new UnavailableError(
-        "The request was not sent, because too many calls are waiting. Use batch(), or increase waitQueue"
-      );
-    }
-    this.#admitted++;
+    const ticket = this.#admission.enter(keys);
+    this.#running++;
     try {
-      return await this.track(work);
+      return await work(ticket);
     } finally {
-      this.#admitted--;
+      this.#admission.leave(ticket);
+      this.#recordEnd();
     }
   }
   /**
@@ -2415,9 +2603,12 @@ var Dispatcher = class {
     try {
       return await work();
     } finally {
-      this.#running--;
-      if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
+      this.#recordEnd();
     }
+  }
+  #recordEnd() {
+    this.#running--;
+    if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
   }
   /**
    * @param {Operation} operation
@@ -2426,15 +2617,16 @@ var Dispatcher = class {
   start(operation, options) {
     const call = new Call(this.cluster, { operation, part: options.part }, options);
     options.waiters?.setHead(call.deadline);
-    const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
+    options.ticket?.attach(call);
+    const { urgent: isUrgent, hasPredecessor } = options;
+    const outbox = isUrgent ? this.#urgentOutbox : this.#outbox;
     const hasSuccessor = this.pendingItems.has(operation.key);
-    const isBlocking = Boolean(call.write) || hasSuccessor;
-    const isExclusive = operation.plain || hasSuccessor;
-    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking, isExclusive });
+    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor };
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, placement);
     return call;
   }
   /**
-   * Runs an operation after all earlier writes of its key, and throws if it fails.
+   * Runs an operation in the order of its key, and throws if it fails.
    * @param {Operation} operation
    * @param {DispatchOptions} options
    */
@@ -2459,7 +2651,7 @@ var Dispatcher = class {
     );
   }
   async close() {
-    this.#admission.abort(closedError());
+    this.#intake.abort(closedError());
     const { timeout } = this.cluster.settings;
     const deadline = new Deadline(timeout);
     deadline.setQueue(this.#outbox);
@@ -3442,28 +3634,33 @@ function copy(value) {
 // src/pacing.js
 var MAX_KEYS = 1024;
 var IDLE_GAP = 50;
-var CONFLICT_MEMORY = 1e3;
+var SHORT_GAP = 25;
+var MAX_IDLE_CREDIT = 500;
 var BUSY_TIME = 200;
 var BUSY_WRITES = 4;
 var MAX_PAUSE = 1e3;
 var MAX_RETRY_DELAY2 = 200;
 var Pacing = class {
   #winningTime = 0;
+  /** Less the idle time, so it is negative while the key is mostly free. */
   #losingTime = 0;
   #writes = 0;
   #lastEndedAt = -Infinity;
+  /** The end of the last attempt, or of the pause that it has caused. */
+  #idleFrom = -Infinity;
   #pauseUntil = 0;
   /** @param {Span} attempt */
   recordWrite(attempt) {
     const duration = this.#record(attempt);
     this.#winningTime += duration;
     this.#writes++;
-    const isContended = this.#losingTime > 0 || this.#writes >= BUSY_WRITES;
-    if (!isContended || this.#winningTime + this.#losingTime < BUSY_TIME) return;
-    const pause = (this.#winningTime / 4 + 4 * this.#losingTime) * (0.5 + Math.random());
+    const lost = Math.max(0, this.#losingTime);
+    const isContended = lost > 0 || this.#writes >= BUSY_WRITES;
+    if (!isContended || this.#winningTime + lost < BUSY_TIME) return;
+    const pause = (this.#winningTime / 4 + 4 * lost) * (0.5 + Math.random());
     this.#pauseUntil = attempt.endedAt + Math.min(MAX_PAUSE, pause);
     this.#winningTime = 0;
-    this.#losingTime = 0;
+    this.#losingTime -= lost;
     this.#writes = 0;
   }
   /**
@@ -3473,6 +3670,7 @@ var Pacing = class {
   recordConflict(attempt) {
     const duration = this.#record(attempt);
     this.#losingTime += duration;
+    this.#idleFrom += MAX_RETRY_DELAY2;
     return Math.max(1, Math.random() * Math.min(duration, MAX_RETRY_DELAY2));
   }
   /**
@@ -3482,16 +3680,18 @@ var Pacing = class {
   takePause({ time, remaining }) {
     const pause = Math.min(this.#pauseUntil - time, remaining / 4);
     this.#pauseUntil = 0;
+    if (pause > 0) this.#idleFrom = time + pause;
     return Math.max(0, pause);
   }
   /** @param {Span} attempt */
   #record({ startedAt, endedAt }) {
-    const gap = startedAt - this.#lastEndedAt;
-    if (gap >= IDLE_GAP) {
+    if (startedAt - this.#lastEndedAt >= IDLE_GAP) {
       this.#winningTime = 0;
       this.#writes = 0;
     }
-    if (gap >= CONFLICT_MEMORY) this.#losingTime = 0;
+    const idleTime = Math.max(0, startedAt - this.#idleFrom - SHORT_GAP);
+    this.#losingTime = Math.max(-MAX_IDLE_CREDIT, this.#losingTime - idleTime);
+    this.#idleFrom = endedAt;
     this.#lastEndedAt = endedAt;
     return endedAt - startedAt;
   }
@@ -3696,6 +3896,7 @@ var Update = class {
   #turn;
   #turnLimit = INITIAL_TURN_LIMIT;
   #outages = 0;
+  #refused = new Deferred();
   #extendsDeadlines = true;
   /**
    * @param {import('./dispatcher.js').Dispatcher} dispatcher
@@ -3707,6 +3908,7 @@ var Update = class {
     this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
     this.#turn = request.mutex.join(request.key);
     this.#deadline.setQueue(this.#turn.progress);
+    request.ticket.attach({ refuse: () => this.#refused.resolve() });
   }
   /**
    * Returns the new value.
@@ -3734,12 +3936,14 @@ var Update = class {
     this.#deadline.setQueue(void 0);
   }
   async #awaitTurn() {
-    const { key, mutex, pacing, signal } = this.#request;
+    const { key, mutex, pacing, signal, ticket } = this.#request;
     if (this.#turn.hasLeft()) {
       this.#turn = mutex.join(key);
       this.#turnLimit *= 2;
     }
-    const isReady = await this.#deadline.wait(this.#turn.ready, { signal });
+    const readyOrRefused = Promise.race([this.#turn.ready, this.#refused.promise]);
+    const isReady = await this.#deadline.wait(readyOrRefused, { signal });
+    if (ticket.refusal) throw ticket.refusal;
     if (!isReady)
       throw new UnavailableError(
         "The update was not applied: it timed out behind this client's other updates of the key"
@@ -3811,7 +4015,7 @@ var Update = class {
     const encoded = stored.encodeSuccessor(value);
     if (keepTtl && stored.equals(encoded)) return void 0;
     const options = { ...expiry, keepTtl, ifMatch: stored.etag };
-    if (stored.kind !== "json" && stored.kind === kindOf(value))
+    if (stored.kind !== "json" && stored.kind === kindOf2(value))
       options.contentType = stored.contentType;
     return putEncoded(key, encoded, options);
   }
@@ -3821,9 +4025,9 @@ var Update = class {
    * @param {Operation} operation
    */
   #execute(operation) {
-    const { timeout, signal } = this.#request;
+    const { timeout, signal, ticket } = this.#request;
     const waiters = this.#extendsDeadlines ? this.#turn.progress : void 0;
-    return this.#dispatcher.execute(operation, { timeout, signal, waiters });
+    return this.#dispatcher.execute(operation, { timeout, signal, ticket, waiters });
   }
 };
 var StoredValue = class {
@@ -3836,13 +4040,13 @@ var StoredValue = class {
   constructor({ value, etag, contentType }, response) {
     this.etag = etag;
     this.contentType = contentType;
-    this.kind = kindOf(value);
+    this.kind = kindOf2(value);
     this.#numbers = this.kind === "json" ? new StoredNumbers(response, value) : void 0;
     this.#encoded = this.#numbers ? { json: this.#numbers.original() } : encodeValue(value);
   }
   /** @param {unknown} value */
   encodeSuccessor(value) {
-    if (this.#numbers && kindOf(value) === "json") return { json: this.#numbers.stringify(value) };
+    if (this.#numbers && kindOf2(value) === "json") return { json: this.#numbers.stringify(value) };
     return encodeValue(value);
   }
   /** @param {import('./entry.js').EncodedValue} other */
@@ -3850,7 +4054,7 @@ var StoredValue = class {
     return json === this.#encoded.json && base64 === this.#encoded.base64;
   }
 };
-function kindOf(value) {
+function kindOf2(value) {
   if (typeof value === "string") return "text";
   return asBytes(value) ? "bytes" : "json";
 }
@@ -3938,8 +4142,8 @@ var Kvorum = class {
    * @param {string | undefined} etag
    * @param {CallOptions} [options]
    */
-  async remove(key, etag, options = {}) {
-    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+  async remove(key, etag, options) {
+    const [write, call] = splitOptions(options ?? {}, WRITE_OPTIONS);
     return wasApplied(this.#execute(Operation.delete(key, { ...write, ifMatch: etag }), call));
   }
   /**
@@ -4004,7 +4208,10 @@ var Kvorum = class {
     return withAnySignal([call.signal, this.#cluster.signal], (signal) => {
       const pacing = this.#updatePacing.get(key);
       const request = { ...call, key, change, expiry, signal, pacing, mutex: this.#updateMutex };
-      return this.#dispatcher.admit(() => new Update(this.#dispatcher, request).run());
+      return this.#dispatcher.admit(
+        (ticket) => new Update(this.#dispatcher, { ...request, ticket }).run(),
+        [key]
+      );
     });
   }
   /**
@@ -4018,7 +4225,11 @@ var Kvorum = class {
     const list = [...operations];
     if (!list.every((operation) => operation instanceof Operation))
       throw new TypeError("A batch takes operations such as Operation.get(key)");
-    return this.#dispatcher.admit(() => runBatch(this.#dispatcher, list, call));
+    const keys = [...new Set(list.map(({ key }) => key))];
+    return this.#dispatcher.admit(
+      (ticket) => runBatch(this.#dispatcher, list, { ...call, ticket }),
+      keys
+    );
   }
   /**
    * Yields the entries with this prefix in UTF-8 byte order. The timeout is for each page.
@@ -4125,9 +4336,12 @@ var Kvorum = class {
    * @param {Operation} operation
    * @param {CallOptions} options
    */
-  async #execute(operation, options) {
+  async #execute(operation, { timeout, signal }) {
     const dispatcher = this.#dispatcher;
-    const { entry } = await dispatcher.admit(() => dispatcher.execute(operation, options));
+    const { entry } = await dispatcher.admit(
+      (ticket) => dispatcher.execute(operation, { timeout, signal, ticket }),
+      [operation.key]
+    );
     return entry;
   }
   /**
@@ -4142,12 +4356,11 @@ var Kvorum = class {
    * @param {{ prefix: string, values: boolean }} query
    * @param {ListOptions} options
    */
-  async *#pages({ prefix, values }, options) {
+  async *#pages(query, options) {
     const [range, call] = splitOptions(options, ["after"]);
-    let { after } = range;
-    checkType("A prefix", prefix, "string");
-    checkType("after", after ?? "", "string");
-    const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${values}`;
+    const prefix = toText("A prefix", query.prefix);
+    let after = range.after && toText("after", range.after);
+    const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${query.values}`;
     do {
       const path = after ? `${firstPage}&after=${encodeURIComponent(after)}` : firstPage;
       const page = await this.#dispatcher.admit(() => this.#dispatcher.getPage(path, call));
@@ -4247,14 +4460,46 @@ var AddressOrder = class {
   }
 };
 
+// src/node/hooks.js
+var DISPATCHER = /* @__PURE__ */ Symbol.for("undici.globalDispatcher.1");
+var last = { isHooked: false };
+function isFetchHooked() {
+  const { fetch: fetch2 } = globalThis;
+  if (!fetch2) return false;
+  const dispatcher = Reflect.get(globalThis, DISPATCHER);
+  if (fetch2 !== last.fetch || dispatcher !== last.dispatcher) {
+    last = { fetch: fetch2, dispatcher, isHooked: !isBuiltIn(fetch2) || !isDefault(dispatcher) };
+  }
+  return last.isHooked;
+}
+function isBuiltIn(fetch2) {
+  return /internal\/deps\/undici|lazyUndici\(\)/.test(Function.prototype.toString.call(fetch2));
+}
+function isDefault(dispatcher) {
+  if (!dispatcher) return true;
+  const { constructor, dispatch } = dispatcher;
+  if (constructor?.name !== "Agent" || dispatch !== constructor.prototype.dispatch) return false;
+  const { options, factory } = Object.fromEntries(
+    Object.getOwnPropertySymbols(dispatcher).map((field) => [field.description, dispatcher[field]])
+  );
+  if (!options || factory?.name !== "defaultFactory") return false;
+  return Object.values(options).every((value) => value === void 0 || value === Infinity);
+}
+
 // src/node/transport.js
 var IDLE_TIMEOUT = 4e3;
 var TLS_IDLE_TIMEOUT = 2e4;
 var MAX_BUFFERED_CHUNKS = 16;
+var createHttpsAgent = (secureContext) => new import_node_https.default.Agent({ keepAlive: true, timeout: TLS_IDLE_TIMEOUT, secureContext });
+var httpAgent = new import_node_http.default.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
+var httpsAgent = createHttpsAgent();
+var lastUsers = /* @__PURE__ */ new WeakMap();
 var NodeTransport = class {
   mayResend = !isNode();
-  #httpAgent = new import_node_http.default.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
   #httpsAgent;
+  #fetch = fetchTransport();
+  /** @type {Set<http.ClientRequest>} */
+  #requests = /* @__PURE__ */ new Set();
   #addresses = new AddressOrder();
   /** Most requests go to the URL of the one before, which is then not parsed again. */
   #lastUrl = "";
@@ -4262,11 +4507,7 @@ var NodeTransport = class {
   #lastTarget = {};
   /** @param {import('node:tls').SecureContext} [secureContext] */
   constructor(secureContext) {
-    this.#httpsAgent = new import_node_https.default.Agent({
-      keepAlive: true,
-      timeout: TLS_IDLE_TIMEOUT,
-      secureContext
-    });
+    this.#httpsAgent = secureContext ? createHttpsAgent(secureContext) : httpsAgent;
   }
   /**
    * @param {string} url
@@ -4276,9 +4517,18 @@ var NodeTransport = class {
   send(url, { method, headers, body }) {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === "https:" ? import_node_https.default : import_node_http.default;
-    const agent = protocol === "https:" ? this.#httpsAgent : this.#httpAgent;
+    const agent = protocol === "https:" ? this.#httpsAgent : httpAgent;
+    const isShared = agent === httpAgent || agent === httpsAgent;
+    if (isShared && isFetchHooked()) return this.#fetch.send(url, { method, headers, body });
     const lookup = this.#addresses.lookup(port);
     const request = client.request({ hostname, port, path, method, headers, agent, lookup });
+    request.setHeader("User-Agent", "node");
+    request.setHeader("Accept-Encoding", "identity");
+    this.#requests.add(request);
+    request.on("close", () => {
+      this.#requests.delete(request);
+      if (request.socket) lastUsers.set(request.socket, this);
+    });
     if (!request.reusedSocket) this.#addresses.observe(request, port);
     const response = new Promise((resolve2, reject) => {
       request.on("response", (message) => resolve2(new NodeResponse(message)));
@@ -4287,17 +4537,16 @@ var NodeTransport = class {
     request.end(body);
     return { response, abort: () => request.destroy() };
   }
-  /** Resolves once all sockets have closed. */
+  /** Resolves once all sockets have closed that no other client has taken over. */
   async close() {
-    const agents = [this.#httpAgent, this.#httpsAgent];
-    const pools = agents.flatMap((agent) => [
-      ...Object.values(agent.sockets),
-      ...Object.values(agent.freeSockets)
-    ]);
-    const sockets = pools.flatMap((pool) => pool ?? []);
-    const closed = sockets.map((socket) => new Promise((resolve2) => socket.once("close", resolve2)));
-    for (const agent of agents) agent.destroy();
-    await Promise.all(closed);
+    await Promise.all([...this.#requests].map(destroy));
+    const pools = [httpAgent, this.#httpsAgent].flatMap(
+      (agent) => Object.values(agent.freeSockets)
+    );
+    const idle = pools.flatMap((pool) => pool ?? []);
+    await Promise.all(
+      idle.filter((socket) => (lastUsers.get(socket) ?? this) === this).map(destroy)
+    );
   }
   /** @param {string} url */
   #parse(url) {
@@ -4308,6 +4557,9 @@ var NodeTransport = class {
     return this.#lastTarget;
   }
 };
+function destroy(stream) {
+  return new Promise((resolve2) => stream.once("close", resolve2).destroy());
+}
 var NodeResponse = class {
   #message;
   /** @type {string[]} */

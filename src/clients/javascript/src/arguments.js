@@ -29,6 +29,19 @@ export function checkDuration(name, value, { min = 1 } = {}) {
 }
 
 /**
+ * Accepts whatever has a text of its own, such as a number or an id object, but no pattern.
+ * @param {string} name
+ * @param {unknown} value
+ */
+export function toText(name, value) {
+  const text = String(value);
+  const isMisread =
+    text.startsWith('[object ') || /^(Null|RegExp|Symbol|.*Function)$/.test(typeName(value));
+  if (isMisread) checkType(name, value, 'string');
+  return text;
+}
+
+/**
  * @param {string} name
  * @param {number} value
  */
@@ -38,12 +51,12 @@ export function checkLimit(name, value) {
 }
 
 /**
- * Refuses text, because the "false" of an environment variable would count as true.
+ * Refuses text that means no, such as an environment variable's, because it would count as true.
  * @param {string} name
  * @param {unknown} value
  */
 export function checkFlag(name, value) {
-  if (typeof value === 'string' && value !== '' && value !== 'true') {
+  if (typeof value === 'string' && /^(false|f|no|n|off|0|null|undefined)$/i.test(value.trim())) {
     throw new TypeError(`${name} must be true or false, got a string`);
   }
   return Boolean(value);

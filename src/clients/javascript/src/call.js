@@ -1,7 +1,7 @@
 import { Deadline } from './deadline.js';
 import { isProblem, UnavailableError, UnknownOutcomeError } from './errors.js';
 import { Deferred, onAbort, startTimer } from './time.js';
-import { RetryableWrite } from './writes.js';
+import { REFUSED_ID_CODES, RetryableWrite } from './writes.js';
 
 /** @import { Json, KvorumError } from './errors.js' */
 /** @import { Operation } from './operations.js' */
@@ -36,6 +36,8 @@ export const CALL_OPTIONS = ['timeout', 'signal'];
  */
 export class Call {
   isDone = false;
+  /** Whether the call has yet to join a batch. */
+  isQueued = true;
   /** Whether a node has sent a result for this call, even if that was a failure. */
   wasAnswered = false;
   /** Whether the call has ended for another reason than an outage, a timeout or an abort. */
@@ -45,6 +47,11 @@ export class Call {
    * @type {(() => void) | undefined}
    */
   onDone;
+  /**
+   * Is called when an attempt has met an outage.
+   * @type {(() => void) | undefined}
+   */
+  onFailedAttempt;
   /** @type {Deferred<Result>} */
   #result = new Deferred();
   /** @type {Stage | undefined} */
@@ -101,12 +108,23 @@ export class Call {
   receive(attempt, result) {
     const { error } = result;
     if (this.isDone) return;
+    const isOutage = error instanceof UnavailableError || error instanceof UnknownOutcomeError;
+    // A refused id is replaced at once, and is no sign that the write will fail.
+    if (isOutage && !REFUSED_ID_CODES.includes(error.code)) this.onFailedAttempt?.();
     if (this.#isDecidedBy(attempt, result)) {
       this.wasServed = !(error instanceof UnknownOutcomeError);
       this.finish(error?.code === 'not_found' ? {} : result);
     } else if (error instanceof UnavailableError && isProblem(error.problem)) {
       this.#lastRefusal = error.problem;
     }
+  }
+
+  /**
+   * A call that was sent runs on, because its outcome would otherwise be unknown.
+   * @param {KvorumError} error
+   */
+  refuse(error) {
+    if (this.isQueued) this.finish({ error });
   }
 
   /** Fails the call with a summary of its attempts. */

@@ -1,4 +1,4 @@
-import { checkOptions, checkType, typeName } from './arguments.js';
+import { checkOptions, checkType, toText, typeName } from './arguments.js';
 import { CALL_OPTIONS } from './call.js';
 import { Cluster } from './cluster.js';
 import { Dispatcher } from './dispatcher.js';
@@ -136,8 +136,8 @@ export class Kvorum {
    * @param {string | undefined} etag
    * @param {CallOptions} [options]
    */
-  async remove(key, etag, options = {}) {
-    const [write, call] = splitOptions(options, WRITE_OPTIONS);
+  async remove(key, etag, options) {
+    const [write, call] = splitOptions(options ?? {}, WRITE_OPTIONS);
     return wasApplied(this.#execute(Operation.delete(key, { ...write, ifMatch: etag }), call));
   }
 
@@ -207,7 +207,10 @@ export class Kvorum {
     return withAnySignal([call.signal, this.#cluster.signal], (signal) => {
       const pacing = this.#updatePacing.get(key);
       const request = { ...call, key, change, expiry, signal, pacing, mutex: this.#updateMutex };
-      return this.#dispatcher.admit(() => new Update(this.#dispatcher, request).run());
+      return this.#dispatcher.admit(
+        (ticket) => new Update(this.#dispatcher, { ...request, ticket }).run(),
+        [key],
+      );
     });
   }
 
@@ -222,7 +225,11 @@ export class Kvorum {
     const list = [...operations];
     if (!list.every((operation) => operation instanceof Operation))
       throw new TypeError('A batch takes operations such as Operation.get(key)');
-    return this.#dispatcher.admit(() => runBatch(this.#dispatcher, list, call));
+    const keys = [...new Set(list.map(({ key }) => key))];
+    return this.#dispatcher.admit(
+      (ticket) => runBatch(this.#dispatcher, list, { ...call, ticket }),
+      keys,
+    );
   }
 
   /**
@@ -339,9 +346,12 @@ export class Kvorum {
    * @param {Operation} operation
    * @param {CallOptions} options
    */
-  async #execute(operation, options) {
+  async #execute(operation, { timeout, signal }) {
     const dispatcher = this.#dispatcher;
-    const { entry } = await dispatcher.admit(() => dispatcher.execute(operation, options));
+    const { entry } = await dispatcher.admit(
+      (ticket) => dispatcher.execute(operation, { timeout, signal, ticket }),
+      [operation.key],
+    );
     return entry;
   }
 
@@ -358,12 +368,11 @@ export class Kvorum {
    * @param {{ prefix: string, values: boolean }} query
    * @param {ListOptions} options
    */
-  async *#pages({ prefix, values }, options) {
+  async *#pages(query, options) {
     const [range, call] = splitOptions(options, ['after']);
-    let { after } = range;
-    checkType('A prefix', prefix, 'string');
-    checkType('after', after ?? '', 'string');
-    const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${values}`;
+    const prefix = toText('A prefix', query.prefix);
+    let after = range.after && toText('after', range.after);
+    const firstPage = `/kv?prefix=${encodeURIComponent(prefix)}&limit=${PAGE_SIZE}&values=${query.values}`;
     do {
       const path = after ? `${firstPage}&after=${encodeURIComponent(after)}` : firstPage;
       const page = await this.#dispatcher.admit(() => this.#dispatcher.getPage(path, call));

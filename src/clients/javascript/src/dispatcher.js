@@ -1,3 +1,4 @@
+import { Admission } from './admission.js';
 import { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import { closedError, UnavailableError } from './errors.js';
@@ -7,12 +8,15 @@ import { PendingItems } from './parts.js';
 import { DEFAULT_CONNECTIONS } from './settings.js';
 import { Deferred } from './time.js';
 
+/** @import { Ticket } from './admission.js' */
 /** @import { CallOptions, Result } from './call.js' */
 /** @import { Operation } from './operations.js' */
 
 /**
  * @typedef {object} QueueOptions
  * @property {boolean} [urgent] whether the call bypasses the application's calls
+ * @property {Ticket} [ticket] the place of the work that the call belongs to
+ * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
  * @property {object} [part] the part of an explicit batch that the call belongs to
  * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
  */
@@ -25,41 +29,40 @@ export class Dispatcher {
   #outbox;
   /** Locks are renewed and released through this outbox, so that no burst can hold them up. */
   #urgentOutbox;
-  #admitted = 0;
+  #admission;
   #running = 0;
   #drained = new Deferred();
-  #admission = new AbortController();
+  #intake = new AbortController();
   /** Aborts when the client begins to close. */
-  closing = this.#admission.signal;
+  closing = this.#intake.signal;
   pendingItems = new PendingItems();
 
   /** @param {import('./cluster.js').Cluster} cluster */
   constructor(cluster) {
     this.cluster = cluster;
-    this.#keyQueues = new KeyQueues(Math.max(DEFAULT_CONNECTIONS, cluster.settings.connections));
-    this.#outbox = new Outbox(cluster, cluster.settings.connections);
+    const { connections, waitQueue } = cluster.settings;
+    this.#admission = new Admission(connections + waitQueue);
+    this.#outbox = new Outbox(cluster, connections);
+    // A busy counter leaves a connection to the other keys.
+    this.#keyQueues = new KeyQueues(this.#outbox, Math.max(DEFAULT_CONNECTIONS, connections) - 1);
     this.#urgentOutbox = new Outbox(cluster, DEFAULT_CONNECTIONS);
   }
 
   /**
    * Runs the application's work, unless the client is closing or has too much of it.
    * @template T
-   * @param {() => Promise<T>} work
+   * @param {(ticket: Ticket) => Promise<T>} work
+   * @param {string[]} [keys] the distinct keys for which it may have to wait
    */
-  async admit(work) {
-    const { connections, waitQueue } = this.cluster.settings;
+  async admit(work, keys = []) {
     if (this.closing.aborted) throw closedError();
-    if (this.#admitted >= connections + waitQueue) {
-      throw new UnavailableError(
-        'The request was not sent, because too many calls are waiting. ' +
-          'Use batch(), or increase waitQueue',
-      );
-    }
-    this.#admitted++;
+    const ticket = this.#admission.enter(keys);
+    this.#running++;
     try {
-      return await this.track(work);
+      return await work(ticket);
     } finally {
-      this.#admitted--;
+      this.#admission.leave(ticket);
+      this.#recordEnd();
     }
   }
 
@@ -73,9 +76,13 @@ export class Dispatcher {
     try {
       return await work();
     } finally {
-      this.#running--;
-      if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
+      this.#recordEnd();
     }
+  }
+
+  #recordEnd() {
+    this.#running--;
+    if (this.#running === 0 && this.closing.aborted) this.#drained.resolve();
   }
 
   /**
@@ -85,17 +92,18 @@ export class Dispatcher {
   start(operation, options) {
     const call = new Call(this.cluster, { operation, part: options.part }, options);
     options.waiters?.setHead(call.deadline);
-    const outbox = options.urgent ? this.#urgentOutbox : this.#outbox;
+    options.ticket?.attach(call);
+    const { urgent: isUrgent, hasPredecessor } = options;
+    const outbox = isUrgent ? this.#urgentOutbox : this.#outbox;
     // A batch's later items for this key may start early, and must not overtake this one.
     const hasSuccessor = this.pendingItems.has(operation.key);
-    const isBlocking = Boolean(call.write) || hasSuccessor;
-    const isExclusive = operation.plain || hasSuccessor;
-    if (!call.isDone) this.#keyQueues.add(operation.key, call, { outbox, isBlocking, isExclusive });
+    const placement = { outbox, isUrgent, hasPredecessor, hasSuccessor };
+    if (!call.isDone) this.#keyQueues.add(operation.key, call, placement);
     return call;
   }
 
   /**
-   * Runs an operation after all earlier writes of its key, and throws if it fails.
+   * Runs an operation in the order of its key, and throws if it fails.
    * @param {Operation} operation
    * @param {DispatchOptions} options
    */
@@ -119,7 +127,7 @@ export class Dispatcher {
   }
 
   async close() {
-    this.#admission.abort(closedError());
+    this.#intake.abort(closedError());
     const { timeout } = this.cluster.settings;
     const deadline = new Deadline(timeout);
     deadline.setQueue(this.#outbox);

@@ -4,8 +4,9 @@
 //    undoes a later write.
 // 2. Conditional writes, adds and takes cannot undo each other, and run side by side. Those of one
 //    explicit batch still keep their order.
-// 3. A read waits for earlier writes. Writes wait for a read only if an explicit batch needs that,
-//    because a key that is both read and counted would otherwise run one call at a time.
+// 3. A read waits for earlier writes, until one of them has failed an attempt. The read may need
+//    fewer replicas than they do.
+// 4. A write waits for queued reads, until they have ended or failed an attempt.
 
 import { ChainedProgress } from './deadline.js';
 
@@ -13,20 +14,26 @@ import { ChainedProgress } from './deadline.js';
 
 /**
  * @typedef {object} Placement
- * @property {import('./outbox.js').Outbox} outbox where the call goes next
- * @property {boolean} isBlocking whether later calls wait for it
- * @property {boolean} isExclusive whether it runs beside no other blocking call
+ * @property {import('./outbox.js').Outbox} [outbox] where the call goes next, unless it is there
+ * @property {boolean} [isUrgent] whether it waits for nothing but an exclusive write
+ * @property {boolean} [hasPredecessor] whether it may follow a write of its own explicit batch
+ * @property {boolean} [hasSuccessor] whether an explicit batch has a later item for the key
  */
 
-/** Holds calls back until they may be sent. Only keys with a blocking call have a queue. */
+/** Holds calls back until they may be sent. */
 export class KeyQueues {
   /** @type {Map<string, KeyQueue>} */
   #queues = new Map();
-  #maxRunning;
+  #outbox;
+  #maxWrites;
 
-  /** @param {number} maxRunning how many writes of one key may run at once */
-  constructor(maxRunning) {
-    this.#maxRunning = maxRunning;
+  /**
+   * @param {import('./outbox.js').Outbox} outbox that of the application's calls
+   * @param {number} maxWrites how many writes of one key may run at once
+   */
+  constructor(outbox, maxWrites) {
+    this.#outbox = outbox;
+    this.#maxWrites = maxWrites;
   }
 
   /**
@@ -36,38 +43,46 @@ export class KeyQueues {
    */
   add(key, call, placement) {
     let queue = this.#queues.get(key);
-    if (!queue && placement.isBlocking) {
-      queue = new KeyQueue(this.#maxRunning, () => this.#queues.delete(key));
+    // Most reads meet no write, and so are spared the cost of a queue.
+    if (!queue && (call.write || placement.hasSuccessor)) {
+      queue = new KeyQueue(this.#maxWrites, () => this.#queues.delete(key));
       this.#queues.set(key, queue);
+      for (const read of this.#outbox.readsOf(key)) queue.add(read, {});
     }
     if (queue) queue.add(call, placement);
-    else placement.outbox.add(call);
+    else placement.outbox?.add(call);
   }
 }
 
-/** @typedef {{ outbox: Placement['outbox'], isExclusive: boolean, position: number }} Slot */
+/**
+ * @typedef {object} Slot
+ * @property {Placement} placement
+ * @property {'read' | 'atomic' | 'exclusive'} kind
+ * @property {boolean} hasPassed whether it is a read that was sent ahead of failing writes
+ * @property {boolean} isFailing whether it is a write that has failed an attempt
+ */
 
 class KeyQueue {
   #progress = new ChainedProgress();
-  #maxRunning;
+  #maxWrites;
   #onEmpty;
-  #nextPosition = 0;
   /**
-   * The blocking calls that have started. They precede all that wait.
+   * The calls at the head. They precede all that wait.
    * @type {Map<Call, Slot>}
    */
   #running = new Map();
-  /** @type {Map<Call, Slot>} */
+  /**
+   * A read that passes failing writes keeps its place here, ahead of later writes.
+   * @type {Map<Call, Slot>}
+   */
   #waiting = new Map();
-  /** @type {Map<Call, Slot>} */
-  #waitingReads = new Map();
 
   /**
-   * @param {number} maxRunning
+   * @param {number} maxWrites
    * @param {() => void} onEmpty
    */
-  constructor(maxRunning, onEmpty) {
-    this.#maxRunning = maxRunning;
+  constructor(maxWrites, onEmpty) {
+    this.#maxWrites = maxWrites;
     this.#onEmpty = onEmpty;
   }
 
@@ -79,35 +94,42 @@ class KeyQueue {
    * @param {Call} call
    * @param {Placement} placement
    */
-  add(call, { outbox, isBlocking, isExclusive }) {
-    const queue = isBlocking ? this.#waiting : this.#waitingReads;
-    queue.set(call, { outbox, isExclusive, position: this.#nextPosition++ });
+  add(call, placement) {
+    const slot = { placement, kind: kindOf(call, placement), hasPassed: false, isFailing: false };
+    call.onFailedAttempt = () => this.#recordFailedAttempt(call, slot);
+    call.onDone = () => {
+      // Reads that pass must not keep restarting the timeouts of writes that cannot succeed.
+      if (call.wasServed && !slot.hasPassed) this.#progress.recordServed();
+      if (call.write) call.write.afterWindows(() => this.remove(call));
+      else this.remove(call);
+    };
+    if ((this.#waiting.size === 0 || placement.isUrgent) && this.#hasRoomFor(slot)) {
+      this.#start(call, slot);
+      return;
+    }
+    this.#waiting.set(call, slot);
     call.moveTo(this);
-    this.#advance();
+    if (!call.write && this.#isFailing()) letPass(call, slot);
   }
 
   /** @param {Call} call */
   remove(call) {
-    this.#running.delete(call);
-    this.#waiting.delete(call);
-    this.#waitingReads.delete(call);
-    this.#advance();
+    if (!this.#running.delete(call) && !this.#waiting.delete(call)) return;
+    for (const [next, slot] of this.#waiting) {
+      if (!this.#hasRoomFor(slot)) break;
+      this.#waiting.delete(next);
+      this.#start(next, slot);
+    }
     if (this.#running.size === 0) this.#onEmpty();
   }
 
-  #advance() {
-    for (const [call, { outbox, position }] of this.#waitingReads) {
-      const [oldest] = this.#running.size > 0 ? this.#running.values() : this.#waiting.values();
-      if (oldest && oldest.position < position) break;
-      this.#waitingReads.delete(call);
-      outbox.add(call);
-    }
-    for (const [call, slot] of this.#waiting) {
-      const [running] = this.#running.values();
-      const conflicts = running && (running.isExclusive || slot.isExclusive);
-      if (conflicts || this.#running.size === this.#maxRunning) break;
-      this.#start(call, slot);
-    }
+  /** @param {Slot} slot */
+  #hasRoomFor({ kind, placement }) {
+    const [head] = this.#running.values();
+    if (!head) return true;
+    if (head.kind === 'exclusive') return false;
+    if (placement.isUrgent) return true;
+    return kind === head.kind && (kind === 'read' || this.#running.size < this.#maxWrites);
   }
 
   /**
@@ -115,16 +137,59 @@ class KeyQueue {
    * @param {Slot} slot
    */
   #start(call, slot) {
-    const { write } = call;
-    this.#waiting.delete(call);
     this.#running.set(call, slot);
-    if (write) write.concurrentCalls = this.#running;
-    call.onDone = () => {
-      if (call.wasServed) this.#progress.recordServed();
-      if (write) write.afterWindows(() => this.remove(call));
-      else this.remove(call);
-    };
-    slot.outbox.add(call);
+    if (call.write) call.write.concurrentCalls = this.#running;
+    if (slot.hasPassed) return;
+    slot.placement.outbox?.add(call);
     this.#progress.setHead(call.deadline);
   }
+
+  /** A write that has ended, and only waits for its window, says nothing about those behind it. */
+  #isFailing() {
+    for (const [call, { isFailing }] of this.#running) {
+      if (!call.write) return false;
+      if (isFailing) return !call.isDone || !this.#hasWaitingWrite();
+    }
+    return false;
+  }
+
+  #hasWaitingWrite() {
+    for (const { write } of this.#waiting.keys()) {
+      if (write) return true;
+    }
+    return false;
+  }
+
+  /**
+   * @param {Call} call
+   * @param {Slot} slot
+   */
+  #recordFailedAttempt(call, slot) {
+    if (!call.write) {
+      if (!slot.placement.hasSuccessor) this.remove(call);
+    } else if (!slot.isFailing) {
+      slot.isFailing = true;
+      for (const [waiter, itsSlot] of this.#waiting) letPass(waiter, itsSlot);
+    }
+  }
+}
+
+/**
+ * @param {Call} call
+ * @param {Placement} placement
+ * @returns {Slot['kind']}
+ */
+function kindOf({ write, operation }, { hasSuccessor }) {
+  if (!write) return 'read';
+  return operation?.plain || hasSuccessor ? 'exclusive' : 'atomic';
+}
+
+/**
+ * @param {Call} call
+ * @param {Slot} slot
+ */
+function letPass(call, slot) {
+  if (call.write || slot.hasPassed || slot.placement.hasPredecessor) return;
+  slot.hasPassed = true;
+  slot.placement.outbox?.add(call);
 }

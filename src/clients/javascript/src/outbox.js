@@ -28,6 +28,11 @@ export class Outbox {
   #connections;
   /** @type {Set<Call>} */
   #queue = new Set();
+  /**
+   * The queue's reads by key. Only writes need this index, so the first of them builds it.
+   * @type {Map<string, Set<Call>> | undefined}
+   */
+  #reads;
   /** @type {Map<Batch, { isExplicit: boolean }>} */
   #inFlight = new Map();
   #callLimit = MIN_CALLS_IN_FLIGHT;
@@ -48,13 +53,40 @@ export class Outbox {
   add(call) {
     call.moveTo(this);
     this.#queue.add(call);
+    this.#index(call);
     this.#scheduleFlush();
   }
 
   /** @param {Call} call */
   remove(call) {
     this.#queue.delete(call);
-    if (this.#queue.size === 0) this.#stopLingering();
+    if (this.#queue.size === 0) {
+      this.#stopLingering();
+      this.#reads = undefined;
+    } else if (this.#reads && call.operation) {
+      const reads = this.#reads.get(call.operation.key);
+      if (reads?.delete(call) && reads.size === 0) this.#reads.delete(call.operation.key);
+    }
+  }
+
+  /**
+   * Returns the key's reads that have yet to be sent.
+   * @param {string} key
+   * @returns {Iterable<Call>}
+   */
+  readsOf(key) {
+    if (!this.#reads) {
+      this.#reads = new Map();
+      for (const call of this.#queue) this.#index(call);
+    }
+    return this.#reads.get(key) ?? [];
+  }
+
+  /** @param {Call} call */
+  #index(call) {
+    if (!this.#reads || call.write || !call.operation) return;
+    const { key } = call.operation;
+    this.#reads.set(key, (this.#reads.get(key) ?? new Set()).add(call));
   }
 
   #scheduleFlush() {
@@ -105,7 +137,8 @@ export class Outbox {
       const fits = first.part || (calls.length < maxCalls && bytes + call.bytes <= MAX_BATCH_BYTES);
       const key = call.operation?.key;
       if (call === first || (fits && this.#mayShare(first, call) && !writtenKeys.has(key))) {
-        this.#queue.delete(call);
+        this.remove(call);
+        call.isQueued = false;
         calls.push(call);
         bytes += call.bytes;
         if (call.write) writtenKeys.add(key);

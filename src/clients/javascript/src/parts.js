@@ -3,8 +3,8 @@
 import { RejectedError, UnavailableError } from './errors.js';
 import { Outcome } from './operations.js';
 
-/** @import { Call, CallOptions } from './call.js' */
-/** @import { Dispatcher } from './dispatcher.js' */
+/** @import { Call } from './call.js' */
+/** @import { Dispatcher, DispatchOptions } from './dispatcher.js' */
 /** @import { Operation } from './operations.js' */
 
 /** A node runs this many items at once. */
@@ -17,13 +17,15 @@ const FAILED_LOGIN_STATUSES = [401, 429];
 class Item {
   /** @type {Call | undefined} */
   call;
+  /** Whether its batch has an earlier write of its key. */
+  followsWrite = false;
   #dispatcher;
   #options;
 
   /**
    * @param {Dispatcher} dispatcher
    * @param {Operation} operation
-   * @param {CallOptions} options
+   * @param {DispatchOptions} options
    */
   constructor(dispatcher, operation, options) {
     this.operation = operation;
@@ -37,7 +39,9 @@ class Item {
     const { pendingItems } = this.#dispatcher;
     pendingItems.startEarlier(this.operation.key, this);
     pendingItems.delete(this);
-    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part });
+    // A part starts only when the earlier ones have ended.
+    const hasPredecessor = this.followsWrite && !part;
+    this.call = this.#dispatcher.start(this.operation, { ...this.#options, part, hasPredecessor });
     return this.call;
   }
 }
@@ -86,12 +90,18 @@ export class PendingItems {
 /**
  * @param {Dispatcher} dispatcher
  * @param {Operation[]} operations
- * @param {CallOptions} options
+ * @param {DispatchOptions} options
  */
 export async function runBatch(dispatcher, operations, options) {
   const { pendingItems } = dispatcher;
   const items = operations.map((operation) => new Item(dispatcher, operation, options));
-  for (const item of items) pendingItems.add(item);
+  const writtenKeys = new Set();
+  for (const item of items) {
+    const { op, key } = item.operation;
+    item.followsWrite = writtenKeys.has(key);
+    if (op !== 'get') writtenKeys.add(key);
+    pendingItems.add(item);
+  }
   const unsentError = await sendParts(items);
   for (const item of items) pendingItems.delete(item);
 

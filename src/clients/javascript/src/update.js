@@ -4,7 +4,7 @@ import { encodeValue } from './entry.js';
 import { ConditionFailedError, UnavailableError } from './errors.js';
 import { StoredNumbers } from './numbers.js';
 import { Operation, putEncoded } from './operations.js';
-import { backoff, now, sleep, wait } from './time.js';
+import { backoff, Deferred, now, sleep, wait } from './time.js';
 
 /** @import { Entry } from './entry.js' */
 /** @import { ExpiryOptions, WriteOptions } from './operations.js' */
@@ -26,6 +26,7 @@ const OUTAGE_BACKOFF = { initial: 4, max: 200 };
  * @property {ExpiryOptions} expiry
  * @property {number} [timeout]
  * @property {AbortSignal} signal
+ * @property {import('./admission.js').Ticket} ticket
  * @property {import('./mutex.js').KeyedMutex} mutex keeps a client's updates from defeating each
  *   other
  * @property {import('./pacing.js').Pacing} pacing
@@ -39,6 +40,7 @@ export class Update {
   #turn;
   #turnLimit = INITIAL_TURN_LIMIT;
   #outages = 0;
+  #refused = new Deferred();
   #extendsDeadlines = true;
 
   /**
@@ -51,6 +53,7 @@ export class Update {
     this.#deadline = new Deadline(request.timeout ?? dispatcher.cluster.settings.timeout);
     this.#turn = request.mutex.join(request.key);
     this.#deadline.setQueue(this.#turn.progress);
+    request.ticket.attach({ refuse: () => this.#refused.resolve() });
   }
 
   /**
@@ -81,12 +84,14 @@ export class Update {
   }
 
   async #awaitTurn() {
-    const { key, mutex, pacing, signal } = this.#request;
+    const { key, mutex, pacing, signal, ticket } = this.#request;
     if (this.#turn.hasLeft()) {
       this.#turn = mutex.join(key);
       this.#turnLimit *= 2;
     }
-    const isReady = await this.#deadline.wait(this.#turn.ready, { signal });
+    const readyOrRefused = Promise.race([this.#turn.ready, this.#refused.promise]);
+    const isReady = await this.#deadline.wait(readyOrRefused, { signal });
+    if (ticket.refusal) throw ticket.refusal;
     if (!isReady)
       throw new UnavailableError(
         "The update was not applied: it timed out behind this client's other updates of the key",
@@ -178,9 +183,9 @@ export class Update {
    * @param {Operation} operation
    */
   #execute(operation) {
-    const { timeout, signal } = this.#request;
+    const { timeout, signal, ticket } = this.#request;
     const waiters = this.#extendsDeadlines ? this.#turn.progress : undefined;
-    return this.#dispatcher.execute(operation, { timeout, signal, waiters });
+    return this.#dispatcher.execute(operation, { timeout, signal, ticket, waiters });
   }
 }
 

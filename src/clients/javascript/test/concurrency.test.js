@@ -11,6 +11,8 @@ import { connect, mock, problem, stopClock, until } from './support.js';
 /** @import { Json } from './support.js' */
 
 const MISSING = problem(404, 'not_found');
+/** Clients retry this until their deadline. */
+const NOT_READY = problem(503, 'not_ready');
 
 /** @param {number} length */
 const keys = (length) => Array.from({ length }, (_, index) => `${index}`);
@@ -151,19 +153,67 @@ test("a proxy's size limit fails only the call that exceeds it", async (t) => {
   assert.deepEqual(await Promise.all(calls), [1, 1, 'too_large', 1, 1]);
 });
 
-test('a read waits for earlier writes of its key, but not for later ones', async (t) => {
-  const { kv, requests, serve } = connectByHand(t);
-  const calls = [kv.add('k'), kv.get('k'), kv.add('k')];
-  await until(() => requests.length >= 2);
-  assert.deepEqual(
-    requests.map(({ items }) => items[0].op),
-    ['patch', 'patch'],
-  );
-  await serve();
-  await until(() => requests.length === 2);
-  assert.deepEqual([await serve(), await serve()], [['patch k'], ['get k']]);
-  await Promise.all(calls);
+for (const write of /** @type {const} */ (['put', 'add'])) {
+  test(`a read waits for an earlier ${write}, and a later one for the read`, async (t) => {
+    const { kv, requests, serve } = connectByHand(t);
+    const calls = [kv.get('k'), kv[write]('k', 1), kv.get('k'), kv[write]('k', 2)];
+    for (const isRead of [true, false, true, false]) {
+      await until(() => requests.length);
+      await setImmediate();
+      assert.equal(requests.length, 1);
+      assert.equal((await serve())[0] === 'get k', isRead);
+    }
+    await Promise.all(calls);
+  });
+
+  test(`reads pass ${write}s once an attempt has failed`, async (t) => {
+    const node = await mock(t, ([{ op }]) => (op === 'get' ? 'ok' : NOT_READY));
+    const kv = connect(t, [node]);
+    const writes = keys(40).map(() => kv[write]('k', 1));
+    assert.deepEqual([await kv.get('k'), await kv.get('k')], [1, 1]);
+    node.script = ['ok'];
+    await Promise.all(writes);
+  });
+}
+
+test('a write passes a read whose attempt has failed', async (t) => {
+  const node = await mock(t, ([{ op }]) => (op === 'get' ? NOT_READY : 'ok'));
+  const kv = connect(t, [node]);
+  const read = kv.get('k');
+  await kv.put('k', 1);
+  node.script = ['ok'];
+  await read;
 });
+
+test('a read passes neither a write of its own batch, nor one whose id is replaced', async (t) => {
+  stopClock(t);
+  const node = await mock(t, NOT_READY, 'ok');
+  const kv = connect(t, [node]);
+  await Promise.all([kv.batch([Operation.put('k', 1), Operation.get('k')]), kv.delete('k')]);
+  node.script = [problem(503, 'clock_skew'), 'ok'];
+  await Promise.all([kv.put('k', 1), kv.get('k')]);
+  assert.equal(node.items.map(({ op }) => op).join(), 'put,put,get,delete,put,put,get');
+});
+
+for (const method of /** @type {const} */ (['put', 'add', 'get', 'update', 'batch'])) {
+  test(`a full queue refuses the newest ${method} calls of its longest key`, async (t) => {
+    const kv = connect(t, [await mock(t)], { connections: 1, waitQueue: 6 });
+    /** @param {string} key */
+    async function call(key) {
+      if (method === 'batch') return (await kv.batch([Operation.put(key, 1)]))[0].entry;
+      if (method === 'update') return kv.update(key, String);
+      return method === 'get' ? kv.get(key) : kv[method](key, 1);
+    }
+    for (let round = 0; round < 2; round++) {
+      const calls = [...'kkkkkjjkab'].map(call);
+      await Promise.all(
+        calls.map((each, index) =>
+          [3, 4, 7].includes(index) ? assert.rejects(each, /UnavailableError.*waitQueue/) : each,
+        ),
+      );
+    }
+  });
+}
 
 for (const { timeout, expected } of [
   { timeout: undefined, expected: 'served' },

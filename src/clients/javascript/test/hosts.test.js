@@ -7,9 +7,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { connect, event, mock, problem, until } from './support.js';
+import { connect, event, mock, problem, stopClock, until } from './support.js';
 
 const run = promisify(execFile);
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
@@ -67,6 +68,56 @@ test('in Node, calls reuse one connection and need no fetch', async (t) => {
     performance.now = () => 0;
     const kv = new Kvorum('${node.url}', { timeout: 30_000 });
     for (let round = 0; round < 3; round++) await Promise.all([kv.put('a', 1), kv.put('b', 1)]);`);
+  assert.equal(onConnection.mock.callCount(), 1);
+});
+
+test('a replaced global fetch gets the requests, whenever it is installed', async (t) => {
+  const node = await mock(t);
+  const output = await runModule(`
+    const builtIn = fetch;
+    const replacement = async () => Response.json({ key: 'k', value: 'mocked' });
+    globalThis.fetch = replacement;
+    const { Kvorum } = await import('kvorum');
+    const kv = new Kvorum('${node.url}', { timeout: 30_000 });
+    for (globalThis.fetch of [replacement, builtIn, replacement]) console.log('%s', await kv.get('k'));`);
+  assert.equal(output, 'mocked\n1\nmocked');
+});
+
+test('requests go through fetch only while its dispatcher is not the default', async (t) => {
+  const node = await mock(t);
+  /** @type {boolean[]} */
+  const usedFetch = [];
+  node.server.on('request', ({ headers }) => usedFetch.push('sec-fetch-mode' in headers));
+  await runModule(`
+    import { Kvorum } from 'kvorum';
+    await fetch('data:,');
+    performance.now = () => 0;
+    const slot = Symbol.for('undici.globalDispatcher.1');
+    const standard = globalThis[slot];
+    const withOptions = new standard.constructor({ connect: { ca: [] } });
+    const proxy = { dispatch: (...request) => standard.dispatch(...request) };
+    const kv = new Kvorum('${node.url}', { timeout: 30_000 });
+    for (globalThis[slot] of [withOptions, standard, proxy]) await kv.get('k');`);
+  assert.deepEqual(usedFetch, [true, false, true]);
+});
+
+test('requests name their agent, and ask for no compression', async (t) => {
+  const node = await mock(t);
+  const request = once(node.server, 'request');
+  await connect(t, [node]).get('k');
+  const [{ headers }] = await request;
+  assert.deepEqual([headers['user-agent'], headers['accept-encoding']], ['node', 'identity']);
+});
+
+test('clients share a connection, and closing one leaves it to its last user', async (t) => {
+  stopClock(t);
+  const node = await mock(t);
+  const onConnection = t.mock.fn();
+  node.server.on('connection', onConnection);
+  const [first, second, last] = Array.from({ length: 3 }, () => connect(t, [node]));
+  for (const kv of [first, second]) await kv.get('k');
+  await first.close();
+  await Promise.all([last.get('k'), setImmediate().then(() => second.close())]);
   assert.equal(onConnection.mock.callCount(), 1);
 });
 

@@ -67,3 +67,21 @@ test('a client that loops on a key pauses between its calls', async (t) => {
   for (let call = 0; call < 5; call++) await kv.update('k', () => advance(77) ?? 2);
   assert.equal(timers.mock.calls.filter(({ arguments: [, delay] }) => delay === 77).length, 1);
 });
+
+for (const [attemptTime, idleTime, every] of [
+  [25, 60, 5],
+  [25, 100, 1],
+  [300, 600, 2],
+]) {
+  test(`conflicts cause no pause if updates are ${idleTime} ms apart`, () => {
+    const pacing = new Pacing();
+    let time = 0;
+    const attempt = () => ({ startedAt: time, endedAt: (time += attemptTime) });
+    for (let update = 0; update < 100; update++) {
+      assert.equal(pacing.takePause({ time, remaining: TIMEOUT }), 0);
+      if (update % every === 0) pacing.recordConflict(attempt());
+      pacing.recordWrite(attempt());
+      time += idleTime;
+    }
+  });
+}

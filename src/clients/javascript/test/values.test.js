@@ -82,7 +82,7 @@ test('arguments that could be misread are refused before anything is sent', asyn
     ...['get', 'delete', 'expire', 'take', 'lock', 'tryLock', 'watch', 'mirror'].map((name) =>
       kv[name].bind(kv, 'k'),
     ),
-    ...['put', 'putIfAbsent', 'remove', 'add'].map((name) => kv[name].bind(kv, 'k', 1)),
+    ...['put', 'putIfAbsent', 'add'].map((name) => kv[name].bind(kv, 'k', 1)),
     (options) => kv.update('k', () => 2, options),
     (options) => all(kv.keys('k', options)),
   ];
@@ -97,6 +97,7 @@ test('arguments that could be misread are refused before anything is sent', asyn
   ]) {
     for (const method of methods)
       await assert.rejects(method(options), /Options must be an object/);
+    if (options) await assert.rejects(kv.remove('k', 'e', options), /Options must be an object/);
   }
   await assert.rejects(kv.put('k', { at: new Date(NaN) }), /invalid Date/);
   await assert.rejects(kv.put('k', 1, { keepTtl: 'false' }), /true or false/);
@@ -109,6 +110,18 @@ test('arguments that could be misread are refused before anything is sent', asyn
   await assert.rejects(all(kv.keys(/user/)), /prefix/);
   assert.throws(() => new Kvorum('8080'), /endpoint/);
   assert.deepEqual(node.items, []);
+});
+
+test('loosely typed arguments count if their meaning is clear', async (t) => {
+  const node = await mock(t);
+  /** @type {any} */
+  const kv = connect(t, [node]);
+  await kv.put('k', 1, { ifAbsent: '1' });
+  assert.equal(node.items[0].ifNoneMatch, '*');
+  assert(await kv.remove('k', 'e', null));
+  /** @type {any} */
+  const echo = connect(t, 'localhost', { fetch: async (key) => Response.json({ keys: [{ key }] }) });
+  assert.match(String(await all(echo.keys(4711, { after: 47110 }))), /prefix=4711&.*after=47110/);
 });
 
 test('inherited options count, and so do dates and bytes from another realm', async (t) => {

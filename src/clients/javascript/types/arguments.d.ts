@@ -17,12 +17,18 @@ export function checkDuration(name: string, value: unknown, { min }?: {
     min?: number | undefined;
 }): number;
 /**
+ * Accepts whatever has a text of its own, such as a number or an id object, but no pattern.
+ * @param {string} name
+ * @param {unknown} value
+ */
+export function toText(name: string, value: unknown): string;
+/**
  * @param {string} name
  * @param {number} value
  */
 export function checkLimit(name: string, value: number): number;
 /**
- * Refuses text, because the "false" of an environment variable would count as true.
+ * Refuses text that means no, such as an environment variable's, because it would count as true.
  * @param {string} name
  * @param {unknown} value
  */

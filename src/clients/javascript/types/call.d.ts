@@ -39,6 +39,8 @@ export class Call {
         part?: object | undefined;
     }, { timeout, signal }: CallOptions);
     isDone: boolean;
+    /** Whether the call has yet to join a batch. */
+    isQueued: boolean;
     /** Whether a node has sent a result for this call, even if that was a failure. */
     wasAnswered: boolean;
     /** Whether the call has ended for another reason than an outage, a timeout or an abort. */
@@ -48,6 +50,11 @@ export class Call {
      * @type {(() => void) | undefined}
      */
     onDone: (() => void) | undefined;
+    /**
+     * Is called when an attempt has met an outage.
+     * @type {(() => void) | undefined}
+     */
+    onFailedAttempt: (() => void) | undefined;
     operation: Operation | undefined;
     path: string | undefined;
     part: object | undefined;
@@ -64,6 +71,11 @@ export class Call {
      * @param {Result} result
      */
     receive(attempt: object, result: Result): void;
+    /**
+     * A call that was sent runs on, because its outcome would otherwise be unknown.
+     * @param {KvorumError} error
+     */
+    refuse(error: KvorumError): void;
     /** Fails the call with a summary of its attempts. */
     giveUp(): void;
     /** @param {Result} result */
@@ -111,6 +123,6 @@ export type Stage = {
 import type { Operation } from './operations.js';
 import { RetryableWrite } from './writes.js';
 import { Deadline } from './deadline.js';
-import type { Json } from './errors.js';
 import type { KvorumError } from './errors.js';
+import type { Json } from './errors.js';
 import { UnavailableError } from './errors.js';

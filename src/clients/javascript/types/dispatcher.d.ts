@@ -1,8 +1,11 @@
+/** @import { Ticket } from './admission.js' */
 /** @import { CallOptions, Result } from './call.js' */
 /** @import { Operation } from './operations.js' */
 /**
  * @typedef {object} QueueOptions
  * @property {boolean} [urgent] whether the call bypasses the application's calls
+ * @property {Ticket} [ticket] the place of the work that the call belongs to
+ * @property {boolean} [hasPredecessor] whether a write of its explicit batch may still precede it
  * @property {object} [part] the part of an explicit batch that the call belongs to
  * @property {import('./deadline.js').ChainedProgress} [waiters] a queue that waits for the call
  */
@@ -18,9 +21,10 @@ export class Dispatcher {
     /**
      * Runs the application's work, unless the client is closing or has too much of it.
      * @template T
-     * @param {() => Promise<T>} work
+     * @param {(ticket: Ticket) => Promise<T>} work
+     * @param {string[]} [keys] the distinct keys for which it may have to wait
      */
-    admit<T>(work: () => Promise<T>): Promise<T>;
+    admit<T>(work: (ticket: Ticket) => Promise<T>, keys?: string[]): Promise<T>;
     /**
      * Runs work that close() waits for.
      * @template T
@@ -33,7 +37,7 @@ export class Dispatcher {
      */
     start(operation: Operation, options: DispatchOptions): Call;
     /**
-     * Runs an operation after all earlier writes of its key, and throws if it fails.
+     * Runs an operation in the order of its key, and throws if it fails.
      * @param {Operation} operation
      * @param {DispatchOptions} options
      */
@@ -58,6 +62,14 @@ export type QueueOptions = {
      */
     urgent?: boolean | undefined;
     /**
+     * the place of the work that the call belongs to
+     */
+    ticket?: Ticket | undefined;
+    /**
+     * whether a write of its explicit batch may still precede it
+     */
+    hasPredecessor?: boolean | undefined;
+    /**
      * the part of an explicit batch that the call belongs to
      */
     part?: object | undefined;
@@ -68,6 +80,7 @@ export type QueueOptions = {
 };
 export type DispatchOptions = CallOptions & QueueOptions;
 import { PendingItems } from './parts.js';
+import type { Ticket } from './admission.js';
 import type { Operation } from './operations.js';
 import { Call } from './call.js';
 import type { CallOptions } from './call.js';

@@ -1,14 +1,18 @@
 /** @import { Call } from './call.js' */
 /**
  * @typedef {object} Placement
- * @property {import('./outbox.js').Outbox} outbox where the call goes next
- * @property {boolean} isBlocking whether later calls wait for it
- * @property {boolean} isExclusive whether it runs beside no other blocking call
+ * @property {import('./outbox.js').Outbox} [outbox] where the call goes next, unless it is there
+ * @property {boolean} [isUrgent] whether it waits for nothing but an exclusive write
+ * @property {boolean} [hasPredecessor] whether it may follow a write of its own explicit batch
+ * @property {boolean} [hasSuccessor] whether an explicit batch has a later item for the key
  */
-/** Holds calls back until they may be sent. Only keys with a blocking call have a queue. */
+/** Holds calls back until they may be sent. */
 export class KeyQueues {
-    /** @param {number} maxRunning how many writes of one key may run at once */
-    constructor(maxRunning: number);
+    /**
+     * @param {import('./outbox.js').Outbox} outbox that of the application's calls
+     * @param {number} maxWrites how many writes of one key may run at once
+     */
+    constructor(outbox: import("./outbox.js").Outbox, maxWrites: number);
     /**
      * @param {string} key
      * @param {Call} call
@@ -19,21 +23,32 @@ export class KeyQueues {
 }
 export type Placement = {
     /**
-     * where the call goes next
+     * where the call goes next, unless it is there
      */
-    outbox: import("./outbox.js").Outbox;
+    outbox?: import("./outbox.js").Outbox | undefined;
     /**
-     * whether later calls wait for it
+     * whether it waits for nothing but an exclusive write
      */
-    isBlocking: boolean;
+    isUrgent?: boolean | undefined;
     /**
-     * whether it runs beside no other blocking call
+     * whether it may follow a write of its own explicit batch
      */
-    isExclusive: boolean;
+    hasPredecessor?: boolean | undefined;
+    /**
+     * whether an explicit batch has a later item for the key
+     */
+    hasSuccessor?: boolean | undefined;
 };
 export type Slot = {
-    outbox: Placement["outbox"];
-    isExclusive: boolean;
-    position: number;
+    placement: Placement;
+    kind: "read" | "atomic" | "exclusive";
+    /**
+     * whether it is a read that was sent ahead of failing writes
+     */
+    hasPassed: boolean;
+    /**
+     * whether it is a write that has failed an attempt
+     */
+    isFailing: boolean;
 };
 import type { Call } from './call.js';

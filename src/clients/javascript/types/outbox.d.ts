@@ -9,6 +9,12 @@ export class Outbox {
     add(call: Call): void;
     /** @param {Call} call */
     remove(call: Call): void;
+    /**
+     * Returns the key's reads that have yet to be sent.
+     * @param {string} key
+     * @returns {Iterable<Call>}
+     */
+    readsOf(key: string): Iterable<Call>;
     #private;
 }
 import type { Call } from './call.js';

@@ -1,9 +1,9 @@
 /**
  * @param {Dispatcher} dispatcher
  * @param {Operation[]} operations
- * @param {CallOptions} options
+ * @param {DispatchOptions} options
  */
-export function runBatch(dispatcher: Dispatcher, operations: Operation[], options: CallOptions): Promise<Outcome[]>;
+export function runBatch(dispatcher: Dispatcher, operations: Operation[], options: DispatchOptions): Promise<Outcome[]>;
 /**
  * The items of explicit batches that have not started. A later call to one of their keys starts
  * them early, so that it neither overtakes them nor waits for a whole bulk load.
@@ -24,18 +24,20 @@ export class PendingItems {
 }
 import type { Dispatcher } from './dispatcher.js';
 import type { Operation } from './operations.js';
-import type { CallOptions } from './call.js';
+import type { DispatchOptions } from './dispatcher.js';
 import { Outcome } from './operations.js';
 /** An operation of an explicit batch. It becomes a call when it starts. */
 declare class Item {
     /**
      * @param {Dispatcher} dispatcher
      * @param {Operation} operation
-     * @param {CallOptions} options
+     * @param {DispatchOptions} options
      */
-    constructor(dispatcher: Dispatcher, operation: Operation, options: CallOptions);
+    constructor(dispatcher: Dispatcher, operation: Operation, options: DispatchOptions);
     /** @type {Call | undefined} */
     call: Call | undefined;
+    /** Whether its batch has an earlier write of its key. */
+    followsWrite: boolean;
     operation: Operation;
     /** @param {Item[]} [part] the items to share a request with */
     start(part?: Item[]): Call;

@@ -9,6 +9,7 @@ export const DELETE: unique symbol;
  * @property {ExpiryOptions} expiry
  * @property {number} [timeout]
  * @property {AbortSignal} signal
+ * @property {import('./admission.js').Ticket} ticket
  * @property {import('./mutex.js').KeyedMutex} mutex keeps a client's updates from defeating each
  *   other
  * @property {import('./pacing.js').Pacing} pacing
@@ -33,6 +34,7 @@ export type UpdateRequest = {
     expiry: ExpiryOptions;
     timeout?: number | undefined;
     signal: AbortSignal;
+    ticket: import("./admission.js").Ticket;
     /**
      * keeps a client's updates from defeating each
      * other

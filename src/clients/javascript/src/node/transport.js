@@ -3,8 +3,9 @@
 import http from 'node:http';
 import https from 'node:https';
 import { urlToHttpOptions } from 'node:url';
-import { isNode } from '../transport.js';
+import { fetchTransport, isNode } from '../transport.js';
 import { AddressOrder } from './addresses.js';
+import { isFetchHooked } from './hooks.js';
 
 /** @import { HttpRequest, PendingRequest } from '../transport.js' */
 
@@ -14,10 +15,22 @@ const IDLE_TIMEOUT = 4000;
 const TLS_IDLE_TIMEOUT = 20_000;
 const MAX_BUFFERED_CHUNKS = 16;
 
+/** @param {import('node:tls').SecureContext} [secureContext] */
+const createHttpsAgent = (secureContext) =>
+  new https.Agent({ keepAlive: true, timeout: TLS_IDLE_TIMEOUT, secureContext });
+
+// Clients share their connections, because some programs create one per job and never close it.
+const httpAgent = new http.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
+const httpsAgent = createHttpsAgent();
+/** @type {WeakMap<object, NodeTransport>} */
+const lastUsers = new WeakMap();
+
 export class NodeTransport {
   mayResend = !isNode();
-  #httpAgent = new http.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT });
   #httpsAgent;
+  #fetch = fetchTransport();
+  /** @type {Set<http.ClientRequest>} */
+  #requests = new Set();
   #addresses = new AddressOrder();
   /** Most requests go to the URL of the one before, which is then not parsed again. */
   #lastUrl = '';
@@ -26,11 +39,7 @@ export class NodeTransport {
 
   /** @param {import('node:tls').SecureContext} [secureContext] */
   constructor(secureContext) {
-    this.#httpsAgent = new https.Agent({
-      keepAlive: true,
-      timeout: TLS_IDLE_TIMEOUT,
-      secureContext,
-    });
+    this.#httpsAgent = secureContext ? createHttpsAgent(secureContext) : httpsAgent;
   }
 
   /**
@@ -41,9 +50,19 @@ export class NodeTransport {
   send(url, { method, headers, body }) {
     const { protocol, hostname, port, path } = this.#parse(url);
     const client = protocol === 'https:' ? https : http;
-    const agent = protocol === 'https:' ? this.#httpsAgent : this.#httpAgent;
+    const agent = protocol === 'https:' ? this.#httpsAgent : httpAgent;
+    // fetch cannot use the client's own certificates.
+    const isShared = agent === httpAgent || agent === httpsAgent;
+    if (isShared && isFetchHooked()) return this.#fetch.send(url, { method, headers, body });
     const lookup = this.#addresses.lookup(port);
     const request = client.request({ hostname, port, path, method, headers, agent, lookup });
+    request.setHeader('User-Agent', 'node');
+    request.setHeader('Accept-Encoding', 'identity');
+    this.#requests.add(request);
+    request.on('close', () => {
+      this.#requests.delete(request);
+      if (request.socket) lastUsers.set(request.socket, this);
+    });
     if (!request.reusedSocket) this.#addresses.observe(request, port);
     const response = new Promise((resolve, reject) => {
       request.on('response', (message) => resolve(new NodeResponse(message)));
@@ -53,17 +72,16 @@ export class NodeTransport {
     return { response, abort: () => request.destroy() };
   }
 
-  /** Resolves once all sockets have closed. */
+  /** Resolves once all sockets have closed that no other client has taken over. */
   async close() {
-    const agents = [this.#httpAgent, this.#httpsAgent];
-    const pools = agents.flatMap((agent) => [
-      ...Object.values(agent.sockets),
-      ...Object.values(agent.freeSockets),
-    ]);
-    const sockets = pools.flatMap((pool) => pool ?? []);
-    const closed = sockets.map((socket) => new Promise((resolve) => socket.once('close', resolve)));
-    for (const agent of agents) agent.destroy();
-    await Promise.all(closed);
+    await Promise.all([...this.#requests].map(destroy));
+    const pools = [httpAgent, this.#httpsAgent].flatMap((agent) =>
+      Object.values(agent.freeSockets),
+    );
+    const idle = pools.flatMap((pool) => pool ?? []);
+    await Promise.all(
+      idle.filter((socket) => (lastUsers.get(socket) ?? this) === this).map(destroy),
+    );
   }
 
   /** @param {string} url */
@@ -74,6 +92,11 @@ export class NodeTransport {
     }
     return this.#lastTarget;
   }
+}
+
+/** @param {import('node:stream').Writable} stream */
+function destroy(stream) {
+  return new Promise((resolve) => stream.once('close', resolve).destroy());
 }
 
 /** Reads a body through events, which costs less than the stream's async iterator. */

@@ -8,7 +8,7 @@ export class NodeTransport {
      * @returns {PendingRequest}
      */
     send(url: string, { method, headers, body }: HttpRequest): PendingRequest;
-    /** Resolves once all sockets have closed. */
+    /** Resolves once all sockets have closed that no other client has taken over. */
     close(): Promise<void>;
     #private;
 }

@@ -1,0 +1,42 @@
+// Mocks, proxies and tracers hook into the global fetch, and node:http would bypass them. Node has no
+// API that tells of them, so whatever is not recognized as its default counts as a hook.
+
+/** Where undici keeps the dispatcher. NODE_USE_ENV_PROXY installs its proxy there too. */
+const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+
+/** @type {{ fetch?: unknown, dispatcher?: unknown, isHooked: boolean }} */
+let last = { isHooked: false };
+
+/** Returns whether the application has replaced the global fetch or its dispatcher. */
+export function isFetchHooked() {
+  const { fetch } = globalThis;
+  if (!fetch) return false;
+  const dispatcher = Reflect.get(globalThis, DISPATCHER);
+  if (fetch !== last.fetch || dispatcher !== last.dispatcher) {
+    last = { fetch, dispatcher, isHooked: !isBuiltIn(fetch) || !isDefault(dispatcher) };
+  }
+  return last.isHooked;
+}
+
+/**
+ * Goes by the source, because a mock may have been installed before this module was loaded.
+ * @param {Function} fetch
+ */
+function isBuiltIn(fetch) {
+  return /internal\/deps\/undici|lazyUndici\(\)/.test(Function.prototype.toString.call(fetch));
+}
+
+/**
+ * The first use of fetch installs an Agent without options.
+ * @param {any} dispatcher
+ */
+function isDefault(dispatcher) {
+  if (!dispatcher) return true;
+  const { constructor, dispatch } = dispatcher;
+  if (constructor?.name !== 'Agent' || dispatch !== constructor.prototype.dispatch) return false;
+  const { options, factory } = Object.fromEntries(
+    Object.getOwnPropertySymbols(dispatcher).map((field) => [field.description, dispatcher[field]]),
+  );
+  if (!options || factory?.name !== 'defaultFactory') return false;
+  return Object.values(options).every((value) => value === undefined || value === Infinity);
+}
