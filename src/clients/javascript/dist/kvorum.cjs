@@ -4462,11 +4462,14 @@ var AddressOrder = class {
 
 // src/node/hooks.js
 var DISPATCHER = /* @__PURE__ */ Symbol.for("undici.globalDispatcher.1");
+var DISPATCHER_V2 = /* @__PURE__ */ Symbol.for("undici.globalDispatcher.2");
 var last = { isHooked: false };
 function isFetchHooked() {
   const { fetch: fetch2 } = globalThis;
   if (!fetch2) return false;
-  const dispatcher = Reflect.get(globalThis, DISPATCHER);
+  let dispatcher = Reflect.get(globalThis, DISPATCHER);
+  if (dispatcher?.constructor?.name === "Dispatcher1Wrapper")
+    dispatcher = Reflect.get(globalThis, DISPATCHER_V2);
   if (fetch2 !== last.fetch || dispatcher !== last.dispatcher) {
     last = { fetch: fetch2, dispatcher, isHooked: !isBuiltIn(fetch2) || !isDefault(dispatcher) };
   }

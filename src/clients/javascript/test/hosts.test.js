@@ -92,7 +92,7 @@ test('requests go through fetch only while its dispatcher is not the default', a
     import { Kvorum } from 'kvorum';
     await fetch('data:,');
     performance.now = () => 0;
-    const slot = Symbol.for('undici.globalDispatcher.1');
+    const slot = Symbol.for('undici.globalDispatcher.' + (parseInt(process.versions.undici) < 8 ? 1 : 2));
     const standard = globalThis[slot];
     const withOptions = new standard.constructor({ connect: { ca: [] } });
     const proxy = { dispatch: (...request) => standard.dispatch(...request) };

@@ -3,6 +3,7 @@
 
 /** Where undici keeps the dispatcher. NODE_USE_ENV_PROXY installs its proxy there too. */
 const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+const DISPATCHER_V2 = Symbol.for('undici.globalDispatcher.2');
 
 /** @type {{ fetch?: unknown, dispatcher?: unknown, isHooked: boolean }} */
 let last = { isHooked: false };
@@ -11,7 +12,10 @@ let last = { isHooked: false };
 export function isFetchHooked() {
   const { fetch } = globalThis;
   if (!fetch) return false;
-  const dispatcher = Reflect.get(globalThis, DISPATCHER);
+  let dispatcher = Reflect.get(globalThis, DISPATCHER);
+  // Node 26 leaves only an adapter in the old place.
+  if (dispatcher?.constructor?.name === 'Dispatcher1Wrapper')
+    dispatcher = Reflect.get(globalThis, DISPATCHER_V2);
   if (fetch !== last.fetch || dispatcher !== last.dispatcher) {
     last = { fetch, dispatcher, isHooked: !isBuiltIn(fetch) || !isDefault(dispatcher) };
   }
