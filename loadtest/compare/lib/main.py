@@ -24,6 +24,7 @@ import heap
 import idempotency
 import members
 import memory
+import network
 import operations
 import own_clients
 import repair
@@ -185,6 +186,7 @@ def parser():
     add("--ops", type=ops, metavar="A,B", help=f"of own-clients (default: {','.join(own_clients.OPS)}) and of builds and members (default: PUT,GET)")
     add("--only", type=lambda text: text.split(","), metavar="A,B", help="rows of ycsb or operations, in which * matches any text (default: all)")
     add("--expiry-seconds", type=positive, metavar="N", help="of ycsb: how long keys expire before the rounds, and during them (default: 120)")
+    add("--round-trip-ms", type=positive, metavar="N", help="delays all packets, also those of clients, as between zones; needs root (default: plain loopback)")
     add("--profile", action="store_true", help="of ycsb: flight recordings of node1 and of the client for each row, in DIR/profiles of --out")
     add("--node-flags", type=shlex.split, metavar="TEXT", help="of ycsb and first-minute: further JVM flags of Kvorum's nodes, but not of a baseline's")
     add("--java-opts", type=shlex.split, metavar="TEXT", help="of each JVM (default: -Xmx1g; ycsb: -Xmx2g; growth: -Xmx4g; memory, start and first-calls: none)")
@@ -222,6 +224,7 @@ DEFAULTS = {
     "ops": list(own_clients.OPS),
     "only": ["*"],
     "expiry_seconds": 120,
+    "round_trip_ms": None,
     "node_flags": [],
     "java_opts": None,
     "out": ROOT / "target" / "compare",
@@ -258,6 +261,8 @@ def options_of(arguments):
         root.error(f"only ycsb and first-minute take --node-flags, found {options.mode}")
     if flags["only"] and options.mode not in ("ycsb", "operations", "all"):
         root.error(f"only ycsb and operations take --only, found {options.mode}")
+    if options.round_trip_ms and (lacking := network.lacks()):
+        root.error(f"--round-trip-ms needs {lacking}")
     check_rows(root, options)
     check_operations(root, options)
     if options.mode == "turns" and not {kind.name for kind in turns.PAIR} <= set(options.subjects):
@@ -377,7 +382,11 @@ def main():
     for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(each, interrupted)
     try:
-        run(options)
+        with contextlib.ExitStack() as stack:
+            if options.round_trip_ms:
+                options.measured_round_trip_ms = stack.enter_context(network.delayed(options.round_trip_ms))
+                print(f"The measured round trip is {options.measured_round_trip_ms:.1f} ms.", flush=True)
+            run(options)
     except Failure as failure:
         sys.exit(f"compare: {failure}")
 
