@@ -6,7 +6,7 @@
  *       the order of their merges. {@link io.kvorum.cluster.BootstrapDecision} decides which list a starting node
  *       begins with.
  *   <li>{@link io.kvorum.cluster.PeerHealth} is the failure detector, which decides from the outcomes of calls whether
- *       a peer is up.
+ *       a peer is up. {@link io.kvorum.cluster.Pipelining} decides from their durations how many to keep in flight.
  *   <li>{@link io.kvorum.cluster.VoterLists} name the nodes that take part in Paxos. Unlike the member list, they
  *       change only by consensus.
  *   <li>The <em>layout</em> is the members, their zones, and N, W and R. A {@link io.kvorum.cluster.Move} changes the

@@ -29,6 +29,7 @@ final class CallBacklog {
 
     private final LongSupplier limit;
     private final BooleanSupplier isAnyPeerResponsive;
+    private final PipelinePermits permits = PipelinePermits.ofLoop();
     private long bytes;
 
     /**
@@ -45,6 +46,11 @@ final class CallBacklog {
     static CallBacklog ofLinks(PeerSettings settings, Collection<PeerLink> links) {
         return new CallBacklog(settings.backlogBytes(), () -> links.stream()
                 .anyMatch(link -> link.peer().isResponsive()));
+    }
+
+    /** Returns one peer's share of the loop's permits. */
+    PipelinePermits newPermits() {
+        return permits.forPeer();
     }
 
     /** Returns the access to this backlog for the queues of one peer. */

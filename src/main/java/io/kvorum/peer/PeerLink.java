@@ -40,6 +40,7 @@ final class PeerLink {
     private final long fairMillis;
 
     private final PeerBatcher.Memory memory;
+    private final PipelinePermits permits;
     private final PeerBatcher<Record, Void> stores;
     /** A separate batcher for large records, so that a megabyte in transit does not delay small records. */
     private final PeerBatcher<Record, Void> largeStores;
@@ -72,6 +73,7 @@ final class PeerLink {
         this.peer = peer;
         this.http = http;
         this.memory = backlog.of(peer::isResponsive);
+        this.permits = backlog.newPermits();
         this.clock = clock;
         this.learnt = learnt;
         this.nextRecheckNanos = clock.nanoTime();
@@ -93,11 +95,18 @@ final class PeerLink {
         return new PeerBatcher<>(
                 (items, timeout) -> peer.awaiting(true, () -> send(call, items, timeout)),
                 weigher,
+                PeerLink::isUnsized,
                 memory,
+                permits,
                 clock,
                 soon,
                 settings.batchRecords(),
                 settings.batchBytes());
+    }
+
+    /** A read reserves memory by the size of this node's own record, so without one it has reserved none. */
+    private static boolean isUnsized(Object item) {
+        return item instanceof FetchCodec.Asked asked && asked.held() == null;
     }
 
     Peer peer() {

@@ -28,7 +28,9 @@ class CallBacklogTest {
         return new PeerBatcher<>(
                 (items, timeout) -> Future.future(calls::add),
                 item -> ITEM_BYTES,
+                item -> false,
                 backlog.of(() -> isResponsive),
+                backlog.newPermits(),
                 clock,
                 Runnable::run,
                 1_000,

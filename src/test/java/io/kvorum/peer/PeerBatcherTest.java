@@ -22,9 +22,10 @@ class PeerBatcherTest {
     private final List<Promise<List<Future<String>>>> answers = new ArrayList<>();
     private final Deque<Runnable> soon = new ArrayDeque<>();
     private final PeerBatcher.Memory memory = new CallBacklog(() -> 1L << 40, () -> true).of(() -> true);
+    private final PipelinePermits permits = PipelinePermits.ofLoop();
     private boolean moment;
-    private final PeerBatcher<String, String> batcher =
-            new PeerBatcher<>(this::send, String::length, memory, clock, this::soon, 4, 100);
+    private final PeerBatcher<String, String> batcher = new PeerBatcher<>(
+            this::send, String::length, "unsized"::equals, memory, permits.forPeer(), clock, this::soon, 4, 100);
 
     private void soon(Runnable task) {
         if (moment) {
@@ -65,7 +66,9 @@ class PeerBatcherTest {
                     throw new IllegalStateException("a bug");
                 },
                 String::length,
+                "unsized"::equals,
                 memory,
+                permits.forPeer(),
                 clock,
                 Runnable::run,
                 4,
@@ -92,6 +95,77 @@ class PeerBatcherTest {
         assertThat(batcher.waiting()).isZero();
     }
 
+    /** Returns a batcher that has learned that its peer is 20 ms away. */
+    private PeerBatcher<String, String> distant(int maxItems) {
+        PeerBatcher<String, String> distant = new PeerBatcher<>(
+                this::send,
+                String::length,
+                "unsized"::equals,
+                memory,
+                permits.forPeer(),
+                clock,
+                this::soon,
+                maxItems,
+                1_000);
+        for (int i = 0; i < 100; i++) {
+            callsFor(distant, 1, "a");
+            clock.advanceMillis(20);
+            answer(calls.size() - 1);
+        }
+        return distant;
+    }
+
+    /** Submits an item repeatedly, and returns the number of calls that this starts. */
+    private int callsFor(PeerBatcher<String, String> to, int times, String item) {
+        int before = calls.size();
+        for (int i = 0; i < times; i++) {
+            to.submit(item, clock.nanoTime() + FAR);
+        }
+        while (!soon.isEmpty()) {
+            soon.remove().run();
+        }
+        return calls.size() - before;
+    }
+
+    @Test
+    void pipelined_calls_are_limited_for_each_peer_and_for_all_and_failed_ones_free_their_permits() {
+        for (int peer = 0; peer < PipelinePermits.PER_LOOP / PipelinePermits.PER_PEER; peer++) {
+            assertThat(callsFor(distant(100), 30, "a")).isEqualTo(2 + PipelinePermits.PER_PEER);
+        }
+        assertThat(callsFor(distant(100), 30, "a")).isEqualTo(2);
+
+        for (int call = 0; call < answers.size(); call++) {
+            answers.get(call).tryFail("lost");
+        }
+        assertThat(permits.has(PipelinePermits.PER_LOOP)).isTrue();
+    }
+
+    @Test
+    void pipelining_keeps_at_most_one_full_batch_in_flight() {
+        assertThat(callsFor(distant(5), 10, "a")).isEqualTo(5);
+        assertThat(callsFor(distant(100), 10, "a".repeat(250))).isEqualTo(4);
+    }
+
+    @Test
+    void each_result_of_unknown_size_takes_a_permit() {
+        PeerBatcher<String, String> distant = distant(100);
+        callsFor(distant, 2, "a");
+        moment = true;
+
+        assertThat(callsFor(distant, PipelinePermits.PER_PEER - 1, "unsized")).isOne();
+        assertThat(callsFor(distant, 2, "unsized")).isZero();
+    }
+
+    @Test
+    void nothing_is_pipelined_to_a_peer_that_has_fallen_silent() {
+        PeerBatcher<String, String> distant = distant(100);
+        clock.advanceMillis(1_000);
+        assertThat(callsFor(distant, 3, "a")).isEqualTo(3);
+        clock.advanceMillis(80);
+
+        assertThat(callsFor(distant, 10, "a")).isZero();
+    }
+
     @Test
     void the_first_item_leaves_at_once() {
         Future<String> result = submit("a");
@@ -115,8 +189,8 @@ class PeerBatcherTest {
 
     @Test
     void a_call_with_many_items_is_the_only_one_in_flight() {
-        PeerBatcher<String, String> wide =
-                new PeerBatcher<>(this::send, String::length, memory, clock, soon::add, 100, 100);
+        PeerBatcher<String, String> wide = new PeerBatcher<>(
+                this::send, String::length, "unsized"::equals, memory, permits.forPeer(), clock, soon::add, 100, 100);
         for (int i = 0; i < 9; i++) {
             wide.submit("many", clock.nanoTime() + FAR);
         }

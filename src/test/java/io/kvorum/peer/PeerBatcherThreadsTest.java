@@ -27,7 +27,9 @@ class PeerBatcherThreadsTest {
                 return answer.future();
             },
             String::length,
+            item -> false,
             new CallBacklog(() -> 1L << 40, () -> true).of(() -> true),
+            PipelinePermits.ofLoop(),
             clock,
             Runnable::run,
             4,

@@ -112,7 +112,7 @@ final class CallAttempt implements Outbox.Call {
     }
 
     @Override
-    public Future<?> sendAlone() {
+    public Future<HttpCall.Answer> sendAlone() {
         try {
             return new SingleRequest(transport, this, call.payload, pending.requestId, call.waitMillis != null)
                     .send(call.nodeDeadline(share))

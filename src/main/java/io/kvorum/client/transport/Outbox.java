@@ -4,6 +4,8 @@ import io.kvorum.client.connection.Endpoint;
 import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.protocol.BatchItems;
 import io.kvorum.client.protocol.KvRequest;
+import io.kvorum.cluster.Pipelining;
+import io.kvorum.failure.FailureCode;
 import io.kvorum.port.Scheduler;
 import io.kvorum.request.Operation;
 import io.vertx.core.Future;
@@ -27,6 +29,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>While two or more calls are in flight, further calls are queued until those have ended, a batch is full, or 10
  *       to 50 ms have passed ({@link QueueingDelay}). They wait longer only when all connections are in use. See
  *       also {@link Linger} and {@link #ENOUGH_READS}.
+ *   <li>Where that wait would be spent on the network, calls are {@linkplain Pipelining pipelined} instead, on up to half
+ *       of the connections.
  *   <li>Calls are sent in the order in which they were made. A batch contains each key once, because a node runs the
  *       items for one key in sequence, and each would wait for the disk. Identical reads share an item.
  *   <li>Batches go only to an endpoint that has shown that it returns results in any order. Otherwise a slow item would
@@ -58,12 +62,18 @@ final class Outbox {
      */
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The parameters of {@link Pipelining}. A call takes two round trips: to the node, and from there to a replica. */
+    private static final long NEAR_MILLIS = 2;
+
+    private static final int REQUEST_COST = 12;
+
     private final HttpTransport transport;
     private final Linger linger;
     private final Scheduler scheduler;
     private final Endpoint endpoint;
     private final Deque<Call> waiting = new ArrayDeque<>();
     private final QueueingDelay queueing = new QueueingDelay();
+    private final Pipelining pipelining = new Pipelining(NEAR_MILLIS, REQUEST_COST);
 
     /** The requests in flight, each with its calls. */
     private final Set<List<Call>> underWay = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -93,7 +103,7 @@ final class Outbox {
         long patienceMillis();
 
         /** Sends the attempt as a request of its own. The result completes when that request has ended. */
-        Future<?> sendAlone();
+        Future<HttpCall.Answer> sendAlone();
 
         /**
          * Tells the attempt that it is being sent in a batch, and may be applied from now on.
@@ -151,7 +161,20 @@ final class Outbox {
     }
 
     private boolean mayLeave() {
-        return !takesBatches || waiting.size() >= MAX_CALLS || (!isBusy() && !linger.isOn());
+        return !takesBatches || waiting.size() >= MAX_CALLS || (!isBusy() && !linger.isOn()) || mayPipeline();
+    }
+
+    /**
+     * A slow disk looks like distance, but writers that are split into two batches wait for two fsyncs. So unless the
+     * network is known to be the cause, only a load that causes no queueing is pipelined.
+     */
+    private boolean mayPipeline() {
+        if (underWay.size() >= transport.options().connections() / 2) {
+            return false;
+        }
+        return pipelining.isNetworkBound()
+                ? pipelining.allows(waiting.size(), transport.nowNanos())
+                : !linger.isOn() && pipelining.allows(1, transport.nowNanos());
     }
 
     private boolean hasEnoughReads(Call last) {
@@ -228,11 +251,14 @@ final class Outbox {
         boolean hasCompany = waiting.size() > 1 || underWay.size() >= BUSY;
         boolean probes = !takesBatches && hasCompany && transport.nowNanos() - nextProbeNanos >= 0;
         List<Call> calls = probes ? new ArrayList<>() : takeNext();
+        long leftNanos = transport.nowNanos();
+        if (underWay.isEmpty()) {
+            pipelining.resumed(leftNanos);
+        }
         underWay.add(calls);
         awaited.add(calls);
         awaitedCalls += calls.size();
-        long leftNanos = transport.nowNanos();
-        Future<?> request = probes ? probe() : calls.size() == 1 ? calls.get(0).sendAlone() : send(calls);
+        Future<?> request = probes ? probe() : calls.size() == 1 ? sendAlone(calls.get(0)) : send(calls);
         request.onComplete(any -> ended(calls, leftNanos));
         return calls.size();
     }
@@ -274,13 +300,26 @@ final class Outbox {
         return calls;
     }
 
+    private Future<?> sendAlone(Call call) {
+        long leftNanos = transport.nowNanos();
+        return call.sendAlone().onSuccess(answer -> {
+            // A large value takes long even at an idle node nearby.
+            if (call.fitsBatch() && (answer.status() / 100 == 2 || answer.status() == FailureCode.NOT_FOUND.status())) {
+                pipelining.served(isRead(call), leftNanos, transport.nowNanos());
+            }
+        });
+    }
+
     private Future<?> send(List<Call> calls) {
         SharedBatch batch = new SharedBatch(transport, endpoint, calls);
         long leftNanos = transport.nowNanos();
         return batch.send().onSuccess(end -> {
             // A batch that failed at once would make a distant endpoint look saturated ever after.
             if (batch.hasResults()) {
-                queueing.record(calls.stream().allMatch(Outbox::isRead), transport.nowNanos() - leftNanos);
+                boolean onlyReads = calls.stream().allMatch(Outbox::isRead);
+                long now = transport.nowNanos();
+                queueing.record(onlyReads, now - leftNanos);
+                pipelining.served(onlyReads, leftNanos, now);
             }
             if (end != SharedBatch.End.DONE) {
                 takesBatches = false;

@@ -8,7 +8,6 @@ import io.kvorum.client.FakeHttpNode;
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.client.OneEventLoop;
 import io.kvorum.client.connection.Endpoint;
-import io.kvorum.client.http.HttpCall;
 import io.kvorum.client.protocol.KvRequest;
 import io.kvorum.port.Scheduler;
 import io.vertx.core.Context;
@@ -17,7 +16,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxExtension;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -91,7 +89,8 @@ class OutboxTest {
         Promise<Long> added = Promise.promise();
         context.runOnContext(now -> {
             for (int i = 0; i < count; i++) {
-                outbox.add(new Delete(KvRequest.delete("key" + calls++, DeleteOptions.DEFAULT)));
+                outbox.add(new StubCall(
+                        KvRequest.delete("key" + calls++, DeleteOptions.DEFAULT), () -> Future.future(never -> {})));
             }
             outbox.flush();
             added.complete(lingerMillis);
@@ -112,45 +111,5 @@ class OutboxTest {
             batchEnded.complete();
         });
         return () -> {};
-    }
-
-    /** A call that ignores its outcome. */
-    private record Delete(KvRequest request) implements Outbox.Call {
-        @Override
-        public boolean fitsBatch() {
-            return true;
-        }
-
-        @Override
-        public boolean isWanted() {
-            return true;
-        }
-
-        @Override
-        public long patienceMillis() {
-            return PATIENCE.toMillis();
-        }
-
-        @Override
-        public Future<?> sendAlone() {
-            return Promise.promise().future();
-        }
-
-        @Override
-        public byte[] send(String requestId, int batchBytes, Runnable abandon) {
-            return "{}".getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public void queueFull() {}
-
-        @Override
-        public void returned() {}
-
-        @Override
-        public void answered(HttpCall.Answer answer) {}
-
-        @Override
-        public void failed(Throwable failure) {}
     }
 }

@@ -17,6 +17,7 @@ public final class SimNetwork {
     private final Coverage coverage;
     private final Map<String, Link> links = new TreeMap<>();
 
+    private long oneWayNanos;
     private boolean hasSidecars;
     private Holder holder = (from, call, send) -> false;
 
@@ -54,6 +55,11 @@ public final class SimNetwork {
         return hasSidecars;
     }
 
+    /** Moves all nodes further apart. Distance is no fault, so healing leaves it. */
+    public void addRoundTrip(long nanos) {
+        oneWayNanos += nanos / 2;
+    }
+
     public void healAll() {
         links.clear();
     }
@@ -89,7 +95,7 @@ public final class SimNetwork {
             coverage.count(link.cut ? "message cut off" : "message lost");
             return;
         }
-        long delay = MIN_NANOS + (long) (random.nextDouble() * USUAL_NANOS);
+        long delay = oneWayNanos + MIN_NANOS + (long) (random.nextDouble() * USUAL_NANOS);
         if (link.extraNanos > 0) {
             delay += (long) (random.nextDouble() * link.extraNanos);
         }

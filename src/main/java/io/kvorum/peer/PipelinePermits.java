@@ -1,0 +1,45 @@
+package io.kvorum.peer;
+
+/**
+ * The limit on one event loop's {@linkplain io.kvorum.cluster.Pipelining pipelined} calls. Each occupies a connection,
+ * so there is a limit for each peer, and one for all peers that does not grow with the cluster.
+ */
+public final class PipelinePermits {
+    public static final int PER_PEER = 16;
+
+    static final int PER_LOOP = 64;
+
+    /** Null if these are the loop's own permits. */
+    private final PipelinePermits ofLoop;
+
+    private int free;
+
+    private PipelinePermits(PipelinePermits ofLoop, int free) {
+        this.ofLoop = ofLoop;
+        this.free = free;
+    }
+
+    static PipelinePermits ofLoop() {
+        return new PipelinePermits(null, PER_LOOP);
+    }
+
+    /** Creates the permits for one peer, which also count against these. */
+    PipelinePermits forPeer() {
+        return new PipelinePermits(this, PER_PEER);
+    }
+
+    boolean has(int permits) {
+        return permits <= free && (ofLoop == null || ofLoop.has(permits));
+    }
+
+    void take(int permits) {
+        free -= permits;
+        if (ofLoop != null) {
+            ofLoop.take(permits);
+        }
+    }
+
+    void release(int permits) {
+        take(-permits);
+    }
+}
