@@ -107,7 +107,8 @@
  *
  * <p>Concurrent calls to a node share cheaper batches of up to 64 calls and about 64 KiB. A lone call is sent
  * immediately; others wait up to 10 ms, or 50 ms at a saturated node, unless all connections are busy. Large values,
- * lists and long polls travel alone.
+ * lists and long polls travel alone. While response times show that the network is the limit, calls leave sooner, on
+ * up to half of the connections.
  *
  * <p>Each call keeps its own result, deadline and failover, but a batch shares one request id and log line. Without
  * ids, a node crash leaves more writes unknown. Overlapping calls can apply in any order, unless {@code connections} is

@@ -10,6 +10,7 @@ import io.kvorum.config.TlsMode;
 import io.kvorum.peer.Dialer;
 import io.kvorum.peer.HttpWire;
 import io.kvorum.peer.PeerSettings;
+import io.kvorum.peer.PipelinePermits;
 import io.kvorum.peer.TlsDialer;
 import io.kvorum.port.Clock;
 import io.kvorum.port.Entropy;
@@ -57,9 +58,9 @@ public final class NodeOptions {
 
     /**
      * Two calls for each of a peer's batchers, four for watches, and a few for pings, member lists and key range
-     * transfers.
+     * transfers. Pipelined calls come on top, so that they take none of those.
      */
-    private static final int CONNECTIONS_PER_PEER = 20;
+    private static final int CONNECTIONS_PER_PEER = 20 + PipelinePermits.PER_PEER;
 
     /** Connections for forwarded writes. Each is occupied for as long as its write waits for W replicas. */
     private static final int FORWARDS_PER_PEER = 64;
