@@ -70,4 +70,27 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Dshop.vertx=5.0.0, the shop runs on that Vert.x instead of the one that Kvorum brings. -->
+    <profile>
+      <id>other-vertx</id>
+      <activation>
+        <property>
+          <name>shop.vertx</name>
+        </property>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>io.vertx</groupId>
+            <artifactId>vertx-stack-depchain</artifactId>
+            <version>${shop.vertx}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+  </profiles>
 </project>
