@@ -5,6 +5,7 @@ import io.kvorum.cli.command.ClientCommand;
 import io.kvorum.cli.command.ClusterCalls;
 import io.kvorum.cli.command.ExitStatusHelp;
 import io.kvorum.cli.command.FileFailures;
+import io.kvorum.cli.command.FileReplacement;
 import io.kvorum.cli.command.TypedPath;
 import io.kvorum.cli.entry.LineSink;
 import io.kvorum.cli.entry.ReplacingSink;
@@ -101,6 +102,9 @@ public final class ExportCommand extends ClientCommand {
             // Pipes and devices have no length.
             Sink sink = Files.isRegularFile(path) ? new ReplacingSink(channel, begin.length(), lines) : lines;
             long keys = export(cluster, begin.lastKey(), sink);
+            if (Files.isRegularFile(path)) {
+                FileReplacement.syncName(path);
+            }
             if (begin.firstKey() != null) {
                 warnOfEarlierKeys(cluster, begin.firstKey());
             }

@@ -203,9 +203,7 @@ public final class FileReplacement implements AutoCloseable {
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         isReplaced = true;
         channel.close();
-        if (isPosix) {
-            syncDirectory();
-        }
+        syncDirectory(file, isStrict);
     }
 
     /** Detects that another command has replaced the temporary file. Commands before 0.6.0, for example, ignore the lock. */
@@ -216,7 +214,15 @@ public final class FileReplacement implements AutoCloseable {
         }
     }
 
-    private void syncDirectory() throws IOException {
+    /** Makes the name of a file that was written in place durable, where its directory can be synced. */
+    public static void syncName(Path named) throws IOException {
+        syncDirectory(behindLinks(named.toAbsolutePath()), false);
+    }
+
+    private static void syncDirectory(Path file, boolean isStrict) throws IOException {
+        if (!OwnerOnly.hasModes(file)) {
+            return;
+        }
         try (FileChannel directory = FileChannel.open(file.getParent())) {
             directory.force(true);
         } catch (IOException e) {

@@ -3,7 +3,10 @@ package io.kvorum.cli.entry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 
-/** Truncates the file only after the cluster has responded, so that an export that cannot start leaves the previous one intact. */
+/**
+ * Truncates the file only after the cluster has responded, so that an export that cannot start leaves the previous one intact. Syncs the
+ * file at the end.
+ */
 public final class ReplacingSink implements Sink {
     private final FileChannel file;
     private final long keptBytes;
@@ -27,6 +30,7 @@ public final class ReplacingSink implements Sink {
     public void end() throws IOException {
         cut();
         lines.end();
+        file.force(true);
     }
 
     private void cut() throws IOException {

@@ -1,5 +1,6 @@
 package io.kvorum.cli.entry;
 
+import io.kvorum.json.fast.ByteScan;
 import io.kvorum.json.fast.Utf8;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -11,62 +12,51 @@ import java.nio.file.Path;
 /**
  * The point at which an interrupted export stopped.
  *
- * @param length the length of the complete lines, which at most one partial line follows
+ * @param length the length of the lines before the first that is incomplete
  * @param firstKey the key of the first line, or null if that line is incomplete
- * @param lastKey the key of the last complete line, or null if there is none
+ * @param lastKey the key of the last of those lines, or null if there is none
  */
 public record ResumePoint(long length, String firstKey, String lastKey) {
     public static final ResumePoint BEGINNING = new ResumePoint(0, null, null);
 
     private static final String LINE_BEGINS = "{\"key\":";
-    private static final int BLOCK = 64 * 1024;
+
+    /** The smallest unit that a power failure leaves filled with zeros. */
+    private static final int SECTOR_BYTES = 512;
 
     /**
-     * Finds the resume point by searching backwards from the end of the file.
+     * Finds the resume point by checking every line. A power failure can leave zeros anywhere in a file that was not synced.
      *
      * @throws IOException if the file is not an export, or cannot be read
      */
     public static ResumePoint find(Path export) throws IOException {
-        try (FileChannel file = FileChannel.open(export)) {
-            long end = afterLineEnd(file, file.size());
-            byte[] head = read(file, 0, (int) Math.min(file.size(), LINE_BEGINS.length()));
-            if (end == 0 && LINE_BEGINS.startsWith(new String(head, StandardCharsets.ISO_8859_1))) {
-                return BEGINNING;
-            }
-            long begin = afterLineEnd(file, Math.max(0, end - 1));
-            byte[] line = read(file, begin, Math.toIntExact(Math.max(0, end - 1 - begin)));
-            try (Lines lines = new Lines(Files.newInputStream(export))) {
-                return new ResumePoint(end, key(lines.next(), "first"), key(line, "last"));
+        ResumePoint point = BEGINNING;
+        try (Lines lines = new Lines(Files.newInputStream(export))) {
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                boolean isTorn = !lines.ended() || ByteScan.indexOf(line, 0, line.length, (byte) 0) < line.length;
+                if (isTorn && (point.length > 0 || mayBeginExport(line))) {
+                    break;
+                }
+                String text = isTorn ? null : Utf8.decodeOrNull(line);
+                if (text == null || !(EntryForm.read(0, text) instanceof Item.Entry entry)) {
+                    throw new IOException("line " + lines.number()
+                            + " was not written by \"kvorum export\", so the export cannot be resumed");
+                }
+                point = new ResumePoint(
+                        point.length + line.length + 1, point.length == 0 ? entry.key() : point.firstKey, entry.key());
             }
         }
+        return point;
+    }
+
+    private static boolean mayBeginExport(byte[] line) {
+        String head = new String(line, 0, Math.min(line.length, SECTOR_BYTES), StandardCharsets.ISO_8859_1);
+        return head.startsWith(LINE_BEGINS)
+                || LINE_BEGINS.startsWith(head)
+                || head.chars().allMatch(c -> c == 0);
     }
 
     public static byte[] read(FileChannel file, long from, int length) throws IOException {
         return Channels.newInputStream(file.position(from)).readNBytes(length);
-    }
-
-    private static String key(byte[] line, String which) throws IOException {
-        String text = Utf8.decodeOrNull(line);
-        if (text != null && EntryForm.read(0, text) instanceof Item.Entry entry) {
-            return entry.key();
-        }
-        throw new IOException(
-                "the file's " + which + " line was not written by \"kvorum export\", so the export cannot be resumed");
-    }
-
-    /** The offset just past the last newline that precedes {@code before}, or 0 if there is none. */
-    private static long afterLineEnd(FileChannel file, long before) throws IOException {
-        long to = before;
-        while (to > 0) {
-            int length = (int) Math.min(BLOCK, to);
-            byte[] block = read(file, to - length, length);
-            for (int i = block.length - 1; i >= 0; i--) {
-                if (block[i] == '\n') {
-                    return to - length + i + 1;
-                }
-            }
-            to -= length;
-        }
-        return 0;
     }
 }

@@ -50,6 +50,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,6 +214,25 @@ class TransferCommandsTest {
         assertThat(firstLine).contains("k00000");
         assertThat(reader.lines().count()).isEqualTo(4999);
         assertThat(exporting.get()).isZero();
+    }
+
+    @Test
+    @NeedsPosix
+    void an_export_syncs_its_file_and_directory() throws IOException {
+        nodes.start(3);
+        Path export = directory.resolve("export");
+        Path syncs = directory.resolve("syncs.jfr");
+
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            kvorum("export", export.toString()).succeeded();
+            recording.dump(syncs);
+        }
+
+        assertThat(RecordingFile.readAllEvents(syncs))
+                .map(sync -> sync.getString("path"))
+                .contains(export.toString(), directory.toString());
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -244,5 +245,23 @@ class RunsTest {
             Files.writeString(file, other);
             assertThatThrownBy(() -> ResumePoint.find(file)).as(other).isInstanceOf(IOException.class);
         }
+    }
+
+    @Test
+    void an_export_goes_on_before_the_first_sector_that_a_power_failure_zeroed(@TempDir Path directory)
+            throws IOException {
+        Path file = directory.resolve("export");
+        String whole = lines(0, 100);
+        for (int sector = 0; sector < whole.length(); sector += 512) {
+            byte[] left = whole.getBytes(UTF_8);
+            Arrays.fill(left, sector, Math.min(left.length, sector + 512), (byte) 0);
+
+            assertThat(ResumePoint.find(Files.write(file, left)).length())
+                    .isEqualTo(whole.lastIndexOf('\n', sector - 1) + 1);
+        }
+        Files.writeString(file, lines(0, 1) + "notes\n" + lines(1, 2));
+        assertThatThrownBy(() -> ResumePoint.find(file)).hasMessageContaining("line 2");
+        Files.writeString(file, "\0\0\0 a video");
+        assertThatThrownBy(() -> ResumePoint.find(file)).hasMessageContaining("line 1");
     }
 }
