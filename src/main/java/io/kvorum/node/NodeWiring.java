@@ -313,6 +313,7 @@ final class NodeWiring {
         isRestart = stored.topology() != null;
         requireReachable(stored.topology());
         StartingAccess.requireProof(config, access, stored.topology());
+        StartingAccess.recordSecured(config, access, disk);
         coordinator = new CoordinatorVerticle(
                 shared, reloaded, stored, address(), view, replicationMeters, load.followers(), fronts);
         return coordinator;
@@ -360,6 +361,7 @@ final class NodeWiring {
         disk = FileDisk.open(directory);
         tables = new RocksTables(disk.directory(), NodeOptions.tableBytes(config));
         LOG.info("The data directory is {}", directory.toAbsolutePath().normalize());
+        StartingAccess.requireAccountsIfSecured(config, access, disk);
         conflicts.read(new StateDirectory(disk, clock, salvage));
         diskMeters =
                 new DiskMeters(registry, disk, tables::bytes, config.limits().diskReserveBytes());

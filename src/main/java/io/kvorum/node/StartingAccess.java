@@ -6,7 +6,12 @@ import io.kvorum.config.AccessConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.config.TlsMode;
 import io.kvorum.gateway.auth.AccessControl;
+import io.kvorum.node.state.SecuredMark;
+import io.kvorum.port.Disk;
+import io.kvorum.runtime.ApplicationJson;
+import io.kvorum.runtime.PlainJson;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.Objects;
 
 /** The startup checks of a node's access settings, and the audit entry for its configuration. */
@@ -21,6 +26,30 @@ final class StartingAccess {
                     + (config.access().required()
                             ? AccessConfig.HOW_TO_CLOSE
                             : "Remove access.required=false from the configuration."));
+        }
+    }
+
+    /** Refuses to start without accounts if the node has required them before. Call this before the node listens. */
+    static void requireAccountsIfSecured(KvorumConfig config, AccessControl access, Disk disk) throws IOException {
+        if (config.access().required() && !access.hasAccounts() && SecuredMark.exists(disk)) {
+            throw new IllegalArgumentException("This node has required accounts before, but "
+                    + (config.namesAccounts()
+                            ? "access.accountsFile now contains none"
+                            : "neither access.accountsFile nor jwt.keysFile is set")
+                    + ", so anyone could read and change the cluster's data. Restore the accounts."
+                    + " To turn authentication off, start once with access.required=false");
+        }
+    }
+
+    /**
+     * Records whether the node requires accounts, now or when it gets its first. Call this after the other checks, so that
+     * settings which they refuse leave no trace.
+     */
+    static void recordSecured(KvorumConfig config, AccessControl access, Disk disk) throws IOException {
+        if (config.access().required()) {
+            access.onceItHasAccounts(() -> SecuredMark.write(disk));
+        } else {
+            SecuredMark.clear(disk);
         }
     }
 
@@ -50,8 +79,9 @@ final class StartingAccess {
      */
     static void audit(KvorumConfig config) {
         JsonObject changed = differing(config.toJson(), KvorumConfig.defaults().toJson());
-        // This also loads the object mapper, which the first JWT would otherwise load on an event loop.
-        Audit.event("settings", "by", System.getProperty("user.name"), "settings", changed.encode());
+        Audit.event("settings", "by", System.getProperty("user.name"), "settings", PlainJson.text(changed));
+        // Vert.x Auth would otherwise load the mapper on an event loop, for the first JWT.
+        ApplicationJson.load();
     }
 
     private static JsonObject differing(JsonObject settings, JsonObject defaults) {

@@ -3,6 +3,7 @@ package io.kvorum.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.kvorum.access.Audit;
 import io.kvorum.access.Rights;
@@ -15,6 +16,8 @@ import io.kvorum.testing.TestAccounts;
 import io.kvorum.testing.TestNodes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -248,5 +251,69 @@ class AccountNodesTest {
         assertThatThrownBy(() -> start(
                         "cluster.peers=node2=localhost:" + FreePorts.some(1).get(0)))
                 .hasMessageContaining("access.clusterSecretFile");
+    }
+
+    private void assertRefusesToOpen(String... settings) {
+        assertThatThrownBy(() -> nodes.with(settings).startUnmet("node1"))
+                .hasMessageContainingAll("has required accounts", "access.required=false");
+    }
+
+    private void assertStartsOpen(String... settings) {
+        nodes.with(settings).startUnmet("node1");
+        assertThat(Http.put(url("/kv/k"), "v").status()).isEqualTo(200);
+    }
+
+    private String withoutAccounts() {
+        TestAccounts.write(directory.resolve("accounts.json"), "{\"accounts\": []}");
+        return accounts.setting();
+    }
+
+    @Test
+    void a_secured_node_needs_accounts_until_it_is_told_not_to_require_them() {
+        start();
+        nodes.stop("node1");
+
+        assertRefusesToOpen();
+        assertRefusesToOpen(withoutAccounts());
+
+        assertStartsOpen("access.required=false");
+        nodes.stop("node1");
+        assertStartsOpen();
+    }
+
+    @Test
+    void a_lost_or_emptied_mark_does_not_open_the_node() throws IOException {
+        List<Path> marks = List.of(
+                directory.resolve("data/node1/secured.json"), directory.resolve("data/node1/secured-copy.json"));
+        for (int lost = 0; lost < 2; lost++) {
+            start();
+            nodes.stop("node1");
+            assertThat(marks).allMatch(Files::exists);
+            Files.delete(marks.get(lost));
+            Files.writeString(marks.get(1 - lost), "");
+
+            assertRefusesToOpen();
+        }
+    }
+
+    @Test
+    void the_first_account_of_a_running_node_secures_it_for_good() {
+        assertStartsOpen(withoutAccounts());
+        accounts.bearer("shop", "read:");
+        await().until(() -> Http.get(url("/kv/k")).status() == 401);
+        nodes.stop("node1");
+
+        assertRefusesToOpen();
+    }
+
+    @Test
+    void accounts_that_were_never_enforced_leave_no_mark() {
+        start("access.required=false");
+        nodes.stop("node1");
+        assertThatThrownBy(() -> start(
+                        "cluster.peers=node2=localhost:" + FreePorts.some(1).get(0)))
+                .hasMessageContaining("access.clusterSecretFile");
+
+        assertStartsOpen();
     }
 }

@@ -19,6 +19,7 @@ import io.kvorum.node.settings.NodeTimers;
 import io.kvorum.runtime.HeapGuard;
 import io.kvorum.runtime.JvmWarnings;
 import io.kvorum.runtime.MachineMemory;
+import io.kvorum.runtime.NamedFile;
 import io.kvorum.runtime.PlainJson;
 import io.kvorum.runtime.VertxContexts;
 import io.kvorum.runtime.VertxNetty;
@@ -29,6 +30,7 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.transport.Transport;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +74,8 @@ public final class NodeLauncher implements ServerLauncher {
         List<String> jvmWarnings = JvmWarnings.ofThisJvm(args.env());
         if (args.checkConfig()) {
             loaded.overridden().forEach(value -> err.println("kvorum: note: " + value));
-            Stream.concat(loaded.warnings().stream(), jvmWarnings.stream())
+            Stream.of(loaded.warnings(), jvmWarnings, accountWarnings(config))
+                    .flatMap(List::stream)
                     .forEach(warning -> err.println("kvorum: warning: " + warning));
             err.flush();
             out.println("The configuration is valid.");
@@ -88,6 +91,16 @@ public final class NodeLauncher implements ServerLauncher {
         int status = runNode(loaded, args);
         Logging.flush();
         return status;
+    }
+
+    /** Not an error, because a configuration is often checked on another machine than the node's. */
+    private static List<String> accountWarnings(KvorumConfig config) {
+        String file = config.access().accountsFile();
+        return file != null
+                        && Files.notExists(
+                                NamedFile.open("access.accountsFile", file).path())
+                ? List.of("access.accountsFile (" + file + ") does not exist. The node will not start without it")
+                : List.of();
     }
 
     static void logStart(LoadedConfig loaded) {

@@ -39,6 +39,7 @@ public final class AccessControl {
     private final Counter plain;
     private volatile Accounts accounts = Accounts.NONE;
     private volatile boolean hasAccounts;
+    private Runnable beforeFirstAccount = () -> {};
 
     /** Creates the state without reading any file; see {@link #watch(FileWatch, Vertx)}. */
     public AccessControl(KvorumConfig config, Clock clock, MeterRegistry meters) {
@@ -99,12 +100,22 @@ public final class AccessControl {
         });
     }
 
-    private void take(Accounts now) {
+    /** Runs a task that may block: now if the node has accounts, and otherwise just before the first takes effect. */
+    public synchronized void onceItHasAccounts(Runnable task) {
+        if (hasAccounts) {
+            task.run();
+        } else {
+            beforeFirstAccount = task;
+        }
+    }
+
+    private synchronized void take(Accounts now) {
         Accounts before = accounts;
         clientNames.take(now);
         accounts = now;
         // The flag is never reset, because a file emptied by mistake must not turn access control off.
-        if (!now.isEmpty()) {
+        if (!now.isEmpty() && !hasAccounts) {
+            beforeFirstAccount.run();
             hasAccounts = true;
         }
         for (Account account : now.all()) {

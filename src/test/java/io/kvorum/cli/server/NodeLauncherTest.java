@@ -111,4 +111,15 @@ class NodeLauncherTest {
             assertThat(log.all()).containsExactly("ERROR Unhandled exception");
         }
     }
+
+    @Test
+    void the_check_warns_of_a_missing_accounts_file(@TempDir Path directory) {
+        Map<String, String> flags =
+                Map.of("access.accountsFile", directory.resolve("absent.json").toString());
+        ServerArgs args = new ServerArgs(Optional.empty(), new TreeMap<>(flags), false, true, false, Map.of());
+
+        assertThat(new NodeLauncher(new PrintWriter(out), new PrintWriter(err)).run(args))
+                .isEqualTo(Exit.OK);
+        assertThat(err.toString()).contains("warning: access.accountsFile", "absent.json) does not exist");
+    }
 }
