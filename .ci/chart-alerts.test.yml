@@ -17,6 +17,14 @@ tests:
       - {expr: *pods, eval_time: 18m, exp_samples: &fires [{labels: "{}", value: 1}]}
       - {expr: *pods, eval_time: 40m, exp_samples: *fires}
 
+  - name: a corrupt file raises an alert
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_scrub_errors_total{namespace="shop", service="store-nodes", instance="store-0"}', values: 0x5 1x5}
+    promql_expr_test:
+      - {expr: &corrupt 'count(ALERTS{alertname="KvorumFileCorrupt", alertstate="firing"})', eval_time: 4m, exp_samples: []}
+      - {expr: *corrupt, eval_time: 8m, exp_samples: *fires}
+
   - name: a member whose pod is gone raises one alert
     interval: 1m
     input_series:

@@ -167,6 +167,34 @@ tests:
               runbook: src/docs/operate/runbook.md#snapshots-fail
       - {alertname: KvorumSnapshotsFail, eval_time: 45m, exp_alerts: []}
 
+  - name: a corrupt file, and a scrub that has stopped, but not one that has just begun
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_scrub_errors_total{instance="kv1"}', values: 0x5 1x5}
+      - {series: 'kvorum_scrub_errors_total{instance="kv2"}', values: 1x10}
+      # The test's clock begins at 0, so earlier times are negative.
+      - {series: 'kvorum_scrub_last_completed_timestamp_seconds{instance="kv1"}', values: -300000x10}
+      - {series: 'kvorum_scrub_last_completed_timestamp_seconds{instance="kv2"}', values: -300000x10}
+      - {series: 'kvorum_scrub_last_completed_timestamp_seconds{instance="kv3"}', values: -90000x10}
+      - {series: 'process_start_time_seconds{instance="kv1"}', values: -400000x10}
+      - {series: 'process_start_time_seconds{instance="kv2"}', values: 0x10}
+      - {series: 'process_start_time_seconds{instance="kv3"}', values: -400000x10}
+    alert_rule_test:
+      - alertname: KvorumFileCorrupt
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has found a corrupt file: its log says whether it needs a salvage"
+              runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+      - alertname: KvorumScrubOverdue
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: kv1}
+            exp_annotations:
+              summary: "kv1 has not checked all its files for three days"
+              runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
   - name: a clock that differs for longer than it takes to set all of them
     interval: 30s
     input_series:

@@ -246,6 +246,22 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, so its write-ahead log is growing"
           runbook: src/docs/operate/runbook.md#snapshots-fail
 
+      # Damage that remains is counted again in each pass, which can take a little over a day.
+      - alert: KvorumFileCorrupt
+        expr: increase(kvorum_scrub_errors_total[30h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a corrupt file: its log says whether it needs a salvage"
+          runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
+      # The timestamp is 0 until the first pass after a start has ended.
+      - alert: KvorumScrubOverdue
+        expr: time() - kvorum_scrub_last_completed_timestamp_seconds > 3 * 86400 and time() - process_start_time_seconds > 3 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not checked all its files for three days"
+          runbook: src/docs/operate/runbook.md#a-file-is-corrupt
+
       # The records in memory are about as long as the next snapshot. A node with the disk engine has none, and warns when
       # its table cannot grow by another 15%.
       - alert: KvorumDiskLow

@@ -100,6 +100,7 @@ final class StorageVerticle extends VerticleBase {
     private Future<StorageService> open(StoragePorts ports) {
         diskMeters.start(background, ports.scheduler());
         return StorageService.open(ports, settings, retention, meters)
+                .onSuccess(StorageService::startScrub)
                 .compose(opened -> storeThread == null
                         ? Future.succeededFuture(opened)
                         : diskMeters.watch(tables, background).map(opened))

@@ -3,6 +3,7 @@ package io.kvorum.port;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Rows on disk, sorted by the unsigned bytes of their keys. Calls block, so no event loop makes them. One thread at a time applies
@@ -64,6 +65,16 @@ public interface Table {
 
     /** Whether compaction is at least halfway to being {@linkplain #isBehind behind}. Called by the thread that applies batches. */
     boolean isLagging();
+
+    /** The names and sizes of the files that the next start would need. */
+    Map<String, Long> fileSizes() throws IOException;
+
+    /**
+     * Opens one of those files anew and verifies its checksums, unless the table no longer needs it.
+     *
+     * @throws DamagedTableException if the file is damaged, missing or unreadable
+     */
+    void verifyFile(String name) throws IOException;
 
     /** The smallest key that sorts after this one. */
     static byte[] after(byte[] key) {

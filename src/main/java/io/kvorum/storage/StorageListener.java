@@ -50,4 +50,10 @@ public interface StorageListener {
 
     /** A requested snapshot was skipped, because nothing or too little has changed since the last snapshot. */
     default void snapshotNotDue() {}
+
+    /** The scrub has found a damaged file, which a {@link #notice} describes. */
+    default void scrubFoundDamage() {}
+
+    /** The scrub has checked all files, whether or not they were intact. */
+    default void scrubCompleted() {}
 }

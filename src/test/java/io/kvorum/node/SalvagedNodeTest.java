@@ -58,4 +58,19 @@ class SalvagedNodeTest extends NodesTest {
 
         assertThat(Http.get(key).status()).isEqualTo(200);
     }
+
+    @Test
+    void a_node_that_still_runs_needs_no_salvage() throws IOException {
+        nodes.start(1);
+        assertThat(Http.put(kv("node1", "k"), "sound").status()).isEqualTo(200);
+        nodes.stop("node1");
+        nodes.start("node1");
+        damageSnapshot("sound", "wound");
+        Files.writeString(directory.resolve("node1/settled.json"), "");
+
+        nodes.stop("node1");
+        nodes.start("node1");
+
+        assertThat(Http.get(kv("node1", "k")).body()).contains("sound");
+    }
 }

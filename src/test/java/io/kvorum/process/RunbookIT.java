@@ -71,6 +71,20 @@ class RunbookIT {
     }
 
     @Test
+    @Tag("full")
+    void a_corrupt_file_is_salvaged() throws Exception {
+        install(PATIENT);
+        deleteToken();
+        kv(2).stop();
+        run("echo rot > /var/lib/kvorum/kv-data/node2/snapshot.json");
+
+        follow("A file is corrupt", 1);
+
+        assertThat(kv(2).api().held("order")).isEqualTo("paid");
+        assertRecovered();
+    }
+
+    @Test
     void two_disks_are_lost_and_their_machines_boot_while_the_survivor_is_down() throws Exception {
         install(PATIENT);
         deleteToken();
@@ -276,7 +290,8 @@ class RunbookIT {
         Matcher systemctl = SYSTEMCTL.matcher(line);
         if (!systemctl.matches()) {
             assertThat(line).as("a command for the real machine").doesNotContain("ssh", "systemctl");
-            shell.run(kv(2).local(line.replace("/backups", "backups")));
+            shell.run(kv(2).local(line.replace("/backups", "backups")
+                    .replaceFirst("^sudo -u kvorum java .*kvorum\\.jar", "kvorum")));
             return;
         }
         SystemdMachine machine = kv(systemctl.group(1) == null ? 2 : Integer.parseInt(systemctl.group(1)));

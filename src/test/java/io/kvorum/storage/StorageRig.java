@@ -49,6 +49,8 @@ public final class StorageRig implements StorageListener {
     public StorageEngine engine;
     Throwable openFailure;
     public Throwable fatal;
+    public int scrubs;
+    public int scrubErrors;
     /** What becomes of the map's side of a commit, null when all goes well. */
     public Error commitFailure;
 
@@ -309,4 +311,14 @@ public final class StorageRig implements StorageListener {
 
     @Override
     public void snapshotTaken() {}
+
+    @Override
+    public void scrubFoundDamage() {
+        scrubErrors++;
+    }
+
+    @Override
+    public void scrubCompleted() {
+        scrubs++;
+    }
 }

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -217,5 +218,15 @@ public final class SimTable implements Table {
     @Override
     public boolean isLagging() {
         return isLagging || isBehind;
+    }
+
+    @Override
+    public Map<String, Long> fileSizes() throws IOException {
+        return Map.of(file, disk.exists(file) ? disk.size(file) : 0);
+    }
+
+    @Override
+    public void verifyFile(String name) throws IOException {
+        new SimTable(disk, name, random, strikes).load();
     }
 }

@@ -29,6 +29,7 @@ public final class StorageMeters implements StorageListener {
     private final Counter snapshots;
     private final Counter snapshotsFailed;
     private final Counter skewRefused;
+    private final Counter scrubErrors;
     private final Timer fsync;
     private final DistributionSummary batchRecords;
     private final DistributionSummary batchBytes;
@@ -36,6 +37,7 @@ public final class StorageMeters implements StorageListener {
     /** When a snapshot was last written, or skipped as unnecessary. */
     private volatile long coveredMillis;
 
+    private volatile long scrubbedSeconds;
     private volatile LongSupplier tableRecordBytes = () -> 0;
 
     /**
@@ -53,6 +55,13 @@ public final class StorageMeters implements StorageListener {
         skewRefused = Counter.builder("kvorum.clock.skew.refused")
                 .description("Timestamps rejected as too far ahead of this node's clock")
                 .register(registry);
+        scrubErrors = Counter.builder("kvorum.scrub.errors")
+                .description("Damaged or missing files that the scrub has found")
+                .register(registry);
+        gauge(
+                "kvorum.scrub.last.completed.timestamp.seconds",
+                "When the scrub last finished checking all files; 0 until it has since startup",
+                () -> scrubbedSeconds);
         fsync = Timer.builder("kvorum.wal.fsync")
                 .description("Fsync latency per group commit; with io_uring, it includes the write")
                 .publishPercentileHistogram()
@@ -187,5 +196,15 @@ public final class StorageMeters implements StorageListener {
     @Override
     public void notice(String message) {
         LOG.warn("{}", message);
+    }
+
+    @Override
+    public void scrubFoundDamage() {
+        scrubErrors.increment();
+    }
+
+    @Override
+    public void scrubCompleted() {
+        scrubbedSeconds = clock.wallMillis() / 1_000;
     }
 }

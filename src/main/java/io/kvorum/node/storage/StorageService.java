@@ -116,6 +116,11 @@ public final class StorageService {
                         engine, retention, ports, limits, Ballast.start(ports, settings, listener::notice)));
     }
 
+    /** See {@link io.kvorum.storage.engine.FileScrub#start}. */
+    public void startScrub() {
+        engine.scrub().start();
+    }
+
     /** Whether recovery had to leave records out. */
     public boolean lostRecords() {
         return metadata.lostRecords();

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -436,6 +437,29 @@ final class RocksTable implements Table {
         try (WriteBatch empty = new WriteBatch()) {
             db.write(options.unlogged, empty);
             return null;
+        }
+    }
+
+    @Override
+    public Map<String, Long> fileSizes() throws IOException {
+        return call(() -> RocksFileCheck.sizes(db));
+    }
+
+    @Override
+    public void verifyFile(String name) throws IOException {
+        Long size = fileSizes().get(name);
+        try {
+            if (size != null) {
+                RocksFileCheck.verify(directory.resolve(name), size);
+            }
+        } catch (IOException e) {
+            if (ERRORS.isNoDescriptor(e)) {
+                throw noDescriptor(e);
+            }
+            // A compaction may have deleted the file meanwhile.
+            if (fileSizes().containsKey(name)) {
+                throw new DamagedTableException(name + ": " + e.getMessage(), e);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.kvorum.port.Table;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -122,5 +123,15 @@ final class OverlayTable implements Table {
     @Override
     public boolean isLagging() {
         return table.isLagging();
+    }
+
+    @Override
+    public Map<String, Long> fileSizes() throws IOException {
+        return table.fileSizes();
+    }
+
+    @Override
+    public void verifyFile(String name) throws IOException {
+        table.verifyFile(name);
     }
 }

@@ -42,6 +42,9 @@ public final class Metadata {
     /** The identity that is on disk or is being written. */
     private Identity identity;
 
+    /** Runs before the first {@link #replaceFile}, and is null from then on. */
+    private Runnable atFirstReplacement = () -> {};
+
     Metadata(
             StoragePorts ports,
             Build build,
@@ -71,7 +74,24 @@ public final class Metadata {
 
     /** Replaces a small file atomically: a crash leaves either the old content or the new. */
     public void replaceFile(String name, byte[] content, Consumer<Throwable> done) {
+        if (atFirstReplacement != null) {
+            atFirstReplacement.run();
+            atFirstReplacement = null;
+        }
         state.ifOpen(() -> files.replace(name, content, done), done);
+    }
+
+    /**
+     * Has all small files kept in memory for repairs. A starting node writes its state files directly, until it saves
+     * its member list with {@link #replaceFile}. They are read at that moment, because earlier copies could be stale.
+     */
+    void keepCopies(Consumer<Throwable> failed) {
+        atFirstReplacement = () -> files.adoptExisting(failed);
+    }
+
+    /** See {@link SmallFiles#repair}. Also works while the engine is closing. */
+    void repair(Consumer<String> damaged, Consumer<Throwable> done) {
+        files.repair(damaged, done);
     }
 
     PromiseFloor promiseFloor() {

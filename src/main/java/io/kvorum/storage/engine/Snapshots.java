@@ -68,6 +68,11 @@ public final class Snapshots {
 
     private boolean isTakingUrgent;
 
+    /** Whether a file that the next snapshot will replace is damaged. */
+    private boolean isDamaged;
+
+    private long takenCount;
+
     Snapshots(
             StoragePorts ports,
             StorageSettings settings,
@@ -168,7 +173,7 @@ public final class Snapshots {
     private boolean isOneDue() {
         long changed = Math.max(logBytes, removedBytes() * MAX_REMOVED);
         long cost = Math.max(SnapshotContent.bytes(store), settings.segmentBytes() / MIN_PART_OF_SEGMENT);
-        return isAnythingNew() && (changed >= cost || isRoomRunningOut());
+        return isDamaged || (isAnythingNew() && (changed >= cost || isRoomRunningOut()));
     }
 
     /** Whether a snapshot might no longer fit on the disk if the log grew by its current length again. */
@@ -206,7 +211,7 @@ public final class Snapshots {
             run.join(waiting);
             return;
         }
-        if (!isAnythingNew()) {
+        if (!isAnythingNew() && !isDamaged) {
             skipped(done);
             return;
         }
@@ -219,12 +224,46 @@ public final class Snapshots {
         run.start();
     }
 
+    /**
+     * Replaces the snapshot and all segments, even if nothing has changed. Call this while no snapshot is in progress.
+     * It also works while the engine is closing.
+     */
+    void rewrite(Consumer<SnapshotResult> done, Consumer<Throwable> failed) {
+        if (isDamaged) {
+            // Otherwise each failed attempt would leave another segment behind.
+            begin(done, failed);
+            return;
+        }
+        wal.leaveSegment(
+                () -> {
+                    isDamaged = true;
+                    begin(done, failed);
+                },
+                failed);
+    }
+
+    /** Estimates the length of the snapshot and the log. */
+    long fileBytes() {
+        return SnapshotContent.bytes(store) + logBytes;
+    }
+
+    boolean isInProgress() {
+        return run != null;
+    }
+
+    /** The number of snapshots written since the start. */
+    long takenCount() {
+        return takenCount;
+    }
+
     private void taken(SnapshotResult result) {
         run = null;
         coveredCommit = result.commit();
         coveredRemovedBytes = removedBytesBefore;
         coveredRemovedMemory = removedMemoryBefore;
         logBytes -= coveredBytes;
+        isDamaged = false;
+        takenCount++;
         listener.snapshotTaken();
     }
 

@@ -33,6 +33,7 @@ import java.util.function.LongSupplier;
  *   <li>{@link DurableAcceptor} stores Paxos promises and accepted values.
  *   <li>{@link Store} and {@link Lists} serve reads, which see only durable state.
  *   <li>{@link Snapshots} keeps the log short.
+ *   <li>{@link FileScrub} finds damaged files, and rewrites them.
  *   <li>{@link Capacity} and {@link QuotaKeeper} account for memory and disk space.
  *   <li>{@link Metadata} changes the small files beside the log.
  * </ul>
@@ -55,6 +56,7 @@ public final class StorageEngine {
     private final DurableAcceptor acceptor;
     private final Lists lists;
     private final Snapshots snapshots;
+    private final FileScrub scrub;
     private final Capacity capacity;
     private final QuotaKeeper quotas;
     private final Metadata metadata;
@@ -79,6 +81,7 @@ public final class StorageEngine {
         this.metadata = new Metadata(ports, settings.build(), listener, recovered, state, wal, space, table);
         this.closing = new Closing(ports.disk(), ports.background(), writer);
         this.snapshots = new Snapshots(ports, settings, listener, recovered, state, wal, space);
+        this.scrub = new FileScrub(ports, settings, listener, recovered, state, wal, snapshots, metadata);
         this.quotas = table == null
                 ? new QuotaKeeper(store, ports, settings.memory()::capacityFor, state::isOpen, () -> {})
                 : new QuotaKeeper(store, ports, counter -> table.capacityBytes(), state::isOpen, table::flush);
@@ -143,6 +146,10 @@ public final class StorageEngine {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public FileScrub scrub() {
+        return scrub;
     }
 
     public Capacity capacity() {
@@ -236,11 +243,11 @@ public final class StorageEngine {
             if (state.fatal() != null) {
                 closeFiles();
             } else {
-                snapshots.begin(result -> closeFiles(), cause -> {
+                snapshots.begin(result -> scrub.beforeClosing(!result.skipped(), this::closeFiles), cause -> {
                     listener.notice("The snapshot at shutdown failed. No data is lost, because the next start will"
                             + " replay the write-ahead log. Cause: "
                             + (cause.getMessage() == null ? cause : cause.getMessage()));
-                    closeFiles();
+                    scrub.beforeClosing(false, this::closeFiles);
                 });
             }
         });

@@ -36,8 +36,8 @@ public record Damage(String file, long offset, String reason, String proof) {
     }
 
     public static final String WAYS_OUT =
-            "If the other replicas are healthy, move the data directory aside and restart to rebuild from them."
-                    + " Otherwise, restore a backup, or start once with --salvage to keep what is readable";
+            "Start once with --salvage, which keeps what is readable and fetches the rest from the other replicas."
+                    + " Unless they are intact and up, writes may be lost and deleted keys may return";
 
     @Override
     public String toString() {

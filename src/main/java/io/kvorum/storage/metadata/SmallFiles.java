@@ -7,6 +7,8 @@ import io.kvorum.port.Disk;
 import io.kvorum.port.DiskFullException;
 import io.kvorum.storage.FsyncFailedException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +19,7 @@ public final class SmallFiles {
     private final Disk disk;
     private final Background background;
     private final Consumer<Throwable> fsyncFailed;
+    private final FileCopies copies;
 
     /** A blocking change to one file. */
     interface Change {
@@ -30,6 +33,7 @@ public final class SmallFiles {
      */
     public SmallFiles(Disk disk, Background background, Consumer<Throwable> fsyncFailed) {
         this.disk = disk;
+        this.copies = new FileCopies(disk);
         this.background = background;
         this.fsyncFailed = fsyncFailed;
     }
@@ -41,7 +45,32 @@ public final class SmallFiles {
      *     content is still in place, OUTCOME_UNKNOWN if that is not known. A failed fsync also stops the store
      */
     public void replace(String name, byte[] content, Consumer<Throwable> done) {
-        change(name, () -> Durable.replace(disk, name, content), done);
+        change(name, () -> copies.replace(name, content), done);
+    }
+
+    /** Lets {@link #repair} also cover the files that this class has not written. Nothing else may change them afterwards. */
+    public void adoptExisting(Consumer<Throwable> failed) {
+        background.run(
+                () -> {
+                    copies.adoptExisting();
+                    return null;
+                },
+                adopted -> {},
+                failed);
+    }
+
+    /**
+     * Rewrites the files that are damaged or missing.
+     *
+     * @param damaged receives the name of each such file
+     * @param done as in {@link #replace}
+     */
+    public void repair(Consumer<String> damaged, Consumer<Throwable> done) {
+        List<String> names = new ArrayList<>();
+        change("A state file", () -> copies.repair(names), failure -> {
+            names.forEach(damaged);
+            done.accept(failure);
+        });
     }
 
     /**

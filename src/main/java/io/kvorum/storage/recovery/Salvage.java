@@ -82,9 +82,10 @@ final class Salvage {
         return log;
     }
 
-    /** Returns a sentence for the operator that names the copies of the damaged files. */
+    /** Tells the operator where the copies of the damaged files are, and what is at risk. */
     String summary() {
         String subject = setAside.size() == 1 ? ". The corrupt file was" : ". The corrupt files were";
-        return setAside.isEmpty() ? "" : subject + " set aside as " + String.join(", ", setAside);
+        return (setAside.isEmpty() ? "" : subject + " set aside as " + String.join(", ", setAside))
+                + ". Unless other replicas are intact, writes may be lost and deleted keys may return";
     }
 }

@@ -214,6 +214,9 @@ final class StartingStore {
             verified = Scrub.verify(suspect.table(), verified);
             copiedBytes = Math.min(sourceBytes, sourceBytes / Scrub.slices(suspect) * ++verifiedSlices);
             if (verified == null) {
+                for (String file : suspect.table().fileSizes().keySet()) {
+                    suspect.table().verifyFile(file);
+                }
                 copiedBytes = sourceBytes;
                 use(suspect);
                 DamageMark.remove(ports.disk(), named);

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * writes. While writes are being committed, it pauses twice as long as the steps took, including their waits for the
  * disk. Otherwise it does not pause. Used on the store's thread.
  */
-final class PacedBackground {
+public final class PacedBackground {
     private static final int PAUSES = 2;
     /** The maximum pause, so that a stalled disk does not cause an even longer pause afterward. */
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -36,7 +36,7 @@ final class PacedBackground {
      *
      * @param commits gives the number of the log's last commit, which shows whether writes are going on
      */
-    PacedBackground(Background background, Scheduler scheduler, Clock clock, LongSupplier commits) {
+    public PacedBackground(Background background, Scheduler scheduler, Clock clock, LongSupplier commits) {
         this.background = background;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -49,7 +49,7 @@ final class PacedBackground {
      * Runs a step, and calls {@code next} after a pause. Calls {@code failed} without a pause if the step fails or the
      * job was stopped.
      */
-    <T> void run(Background.Work<T> piece, Consumer<T> next, Consumer<Throwable> failed) {
+    public <T> void run(Background.Work<T> piece, Consumer<T> next, Consumer<Throwable> failed) {
         if (stopped != null) {
             failed.accept(stopped);
             return;
@@ -79,7 +79,7 @@ final class PacedBackground {
     }
 
     /** Runs a final step without a pause, even if the job was stopped. */
-    void runLast(Background.Work<Void> piece, Runnable then) {
+    public void runLast(Background.Work<Void> piece, Runnable then) {
         background.run(piece, done -> then.run(), failed -> then.run());
     }
 

@@ -348,6 +348,16 @@ public final class SegmentWriter {
         return unlessBroken(this::beginNext);
     }
 
+    /** Like {@link #rotate}, but also leaves a segment without batches. */
+    long leaveSegment() throws IOException {
+        return raise(level);
+    }
+
+    /** The number of the segment that is being written. */
+    public long segment() {
+        return segment;
+    }
+
     /**
      * Switches segments. If the next file cannot be opened, the current segment grows by another segment's length
      * before the next attempt.

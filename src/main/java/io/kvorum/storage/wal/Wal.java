@@ -330,6 +330,11 @@ public final class Wal {
         rotate(new Rotation(writer::rotate, done, notDone));
     }
 
+    /** Like {@code rotate}, but also leaves a segment without batches, whose file may be damaged. */
+    public void leaveSegment(Runnable done, Consumer<Throwable> notDone) {
+        rotate(new Rotation(writer::leaveSegment, segment -> done.run(), notDone));
+    }
+
     /** Like {@code rotate}, and raises the format level of the new segment and all later ones. */
     public void raise(int to, Runnable done, Consumer<Throwable> notDone) {
         LongConsumer raised = segment -> {

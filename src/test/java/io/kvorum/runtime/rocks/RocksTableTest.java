@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RocksTableTest extends TableContract {
@@ -471,5 +472,55 @@ class RocksTableTest extends TableContract {
         tables = new RocksTables(directory.resolve(Character.toString(0x1F600)), 16 << 20);
 
         assertThatThrownBy(() -> tables.create(1)).hasMessageContainingAll("emoji", "U+1F600");
+    }
+
+    private static void verifyFiles(Table table) throws IOException {
+        for (String name : table.fileSizes().keySet()) {
+            table.verifyFile(name);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ".sst, flip",
+        ".sst, cut",
+        ".sst, delete",
+        "MANIFEST, flip",
+        "MANIFEST, cut",
+        "MANIFEST, delete",
+        "CURRENT, flip",
+        "CURRENT, delete"
+    })
+    void damage_to_a_file_of_an_open_table_is_found_by_its_name(String name, String damage) throws IOException {
+        fill();
+        Table table = restart().open(1);
+        verifyFiles(table);
+        byte[] content = Files.readAllBytes(file(name));
+        content[content.length / 2] ^= 1;
+
+        switch (damage) {
+            case "flip" -> Files.write(file(name), content);
+            case "cut" -> Files.write(file(name), Arrays.copyOf(content, content.length / 2));
+            default -> Files.delete(file(name));
+        }
+
+        assertThatThrownBy(() -> verifyFiles(table))
+                .isInstanceOf(DamagedTableException.class)
+                .hasMessageContaining(name);
+    }
+
+    @Test
+    void files_that_a_compaction_has_replaced_are_not_missed() throws IOException {
+        DiskStore store = create();
+        overwriteAndFlush(store, 2);
+        List<String> before = List.copyOf(store.table().fileSizes().keySet());
+
+        store.table().compact();
+
+        assertThat(store.table().fileSizes().keySet().containsAll(before)).isFalse();
+        for (String name : before) {
+            store.table().verifyFile(name);
+        }
+        verifyFiles(store.table());
     }
 }

@@ -92,6 +92,16 @@ final class SimListener implements StorageListener, ReplicationListener, Transfe
     }
 
     @Override
+    public void scrubFoundDamage() {
+        saw("scrub found damage");
+    }
+
+    @Override
+    public void scrubCompleted() {
+        saw("scrub completed");
+    }
+
+    @Override
     public void requestEnded(Kind kind, Result result) {
         saw(kind + " " + result);
     }

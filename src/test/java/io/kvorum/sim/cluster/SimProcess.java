@@ -146,6 +146,9 @@ public final class SimProcess {
         return StorageService.open(storagePorts, settings, NodeOptions.retention(config), listener, tuning.scans())
                 .compose(opened -> {
                     storage = opened;
+                    if (tuning.scrubs()) {
+                        opened.startScrub();
+                    }
                     view.watch(opened::writeProgress);
                     view.watchQuotas(opened::quotas);
                     opened.setQuotas(tuning.quotas());

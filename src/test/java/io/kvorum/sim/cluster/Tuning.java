@@ -45,6 +45,7 @@ import java.util.Random;
  * @param memory of each node until the faults end
  * @param diskPercent so many of a hundred starts of a node are with the disk engine; a start with another engine converts
  * @param quotaBytes the quota for all keys on each node until the faults end; 0 for none
+ * @param scrubs whether nodes run the scrub, as they do for one seed in thirteen
  */
 public record Tuning(
         BusyThresholds busy,
@@ -52,7 +53,8 @@ public record Tuning(
         MemorySettings memory,
         int diskPercent,
         ScanLimits scans,
-        long quotaBytes) {
+        long quotaBytes,
+        boolean scrubs) {
     public static final MemorySettings AMPLE_MEMORY = new MemorySettings(1 << 28, 1 << 24, 0);
 
     /** Only timeouts end the wait for a silent peer. */
@@ -78,6 +80,17 @@ public record Tuning(
     private static final int BACKLOG_BYTES = 3_000;
 
     private static final long AMPLE_QUOTA = Long.MAX_VALUE;
+
+    /** Without the scrub. */
+    public Tuning(
+            BusyThresholds busy,
+            int frontLoops,
+            MemorySettings memory,
+            int diskPercent,
+            ScanLimits scans,
+            long quotaBytes) {
+        this(busy, frontLoops, memory, diskPercent, scans, quotaBytes, false);
+    }
 
     /** Without a quota. */
     public Tuning(BusyThresholds busy, int frontLoops, MemorySettings memory, int diskPercent, ScanLimits scans) {
@@ -106,7 +119,7 @@ public record Tuning(
                     case 1 -> 60;
                     default -> 0;
                 };
-        // No seed that is pinned to a bug has this remainder.
+        // No seed that is pinned to a bug has the remainder 11 or 12.
         long quotaBytes = seed % 13 == 11 ? 500L << random.nextInt(4) : 0;
         Tuning tuning = new Tuning(
                 busy,
@@ -114,7 +127,8 @@ public record Tuning(
                 memory,
                 memory.equals(AMPLE_MEMORY) ? diskPercent : 0,
                 ScanLimits.DEFAULT,
-                quotaBytes);
+                quotaBytes,
+                seed % 13 == 12);
         return seed % 7 >= 5 ? tuning.asIfLarge() : tuning;
     }
 
@@ -126,14 +140,15 @@ public record Tuning(
                 memory,
                 diskPercent,
                 new ScanLimits(PAGE_RECORDS, 1),
-                quotaBytes);
+                quotaBytes,
+                scrubs);
     }
 
     /** A node has room for about four hints, and for as many items that wait for unresponsive peers. */
     public Tuning withSmallBacklog() {
         BusyThresholds small =
                 new BusyThresholds(busy.writes(), busy.reads(), busy.sections(), busy.silenceMillis(), BACKLOG_BYTES);
-        return new Tuning(small, frontLoops, memory, diskPercent, scans, quotaBytes);
+        return new Tuning(small, frontLoops, memory, diskPercent, scans, quotaBytes, scrubs);
     }
 
     private static MemorySettings small(long heapBytes, long slabsOffHeap) {
@@ -142,7 +157,12 @@ public record Tuning(
 
     /** For a run whose judges need most writes of new keys to succeed. */
     public Tuning withAmpleMemory() {
-        return new Tuning(busy, frontLoops, AMPLE_MEMORY, diskPercent, scans, quotaBytes == 0 ? 0 : AMPLE_QUOTA);
+        return new Tuning(
+                busy, frontLoops, AMPLE_MEMORY, diskPercent, scans, quotaBytes == 0 ? 0 : AMPLE_QUOTA, scrubs);
+    }
+
+    public Tuning withScrub() {
+        return new Tuning(busy, frontLoops, memory, diskPercent, scans, quotaBytes, true);
     }
 
     public List<Quota> quotas() {

@@ -1,0 +1,261 @@
+package io.kvorum.storage.engine;
+
+import io.kvorum.port.DamagedTableException;
+import io.kvorum.storage.StorageListener;
+import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.StorageSettings;
+import io.kvorum.storage.disk.DiskStore;
+import io.kvorum.storage.metadata.Damage;
+import io.kvorum.storage.recovery.Recovery;
+import io.kvorum.storage.snapshot.LogCheck;
+import io.kvorum.storage.snapshot.PacedBackground;
+import io.kvorum.storage.wal.SegmentWriter;
+import io.kvorum.storage.wal.Wal;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Finds damaged files while a good copy exists. Each pass checks the small files, then the snapshot and the log, and
+ * then the files of the disk engine's table. All but the table are rewritten from the running store. A damaged table is
+ * only reported: its checksums keep reads correct, so the node can serve until the operator salvages it. Used on the
+ * store's thread.
+ */
+public final class FileScrub {
+    public static final long MIN_PAUSE_MILLIS = 10_000;
+
+    /** The average pace, unless a pass would then take more than {@link #MAX_PASS_MILLIS}. */
+    private static final long BYTES_PER_MILLI = 256;
+
+    private static final long MAX_PASS_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    /** A stop checks for at most five seconds. This leaves time for the step in progress. */
+    private static final long CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
+
+    private final StoragePorts ports;
+    private final StorageSettings settings;
+    private final StorageListener listener;
+    private final SegmentWriter writer;
+    private final EngineState state;
+    private final Wal wal;
+    private final Snapshots snapshots;
+    private final Metadata metadata;
+
+    /** Null if the records are in memory. */
+    private final DiskStore onDisk;
+
+    private boolean isStarted;
+
+    /** The messages of the previous pass, which are not logged again while the problem lasts. */
+    private Set<String> lastMessages = Set.of();
+
+    FileScrub(
+            StoragePorts ports,
+            StorageSettings settings,
+            StorageListener listener,
+            Recovery.Recovered recovered,
+            EngineState state,
+            Wal wal,
+            Snapshots snapshots,
+            Metadata metadata) {
+        this.ports = ports;
+        this.settings = settings;
+        this.listener = listener;
+        this.writer = recovered.writer();
+        this.onDisk = recovered.store() instanceof DiskStore store ? store : null;
+        this.state = state;
+        this.wal = wal;
+        this.snapshots = snapshots;
+        this.metadata = metadata;
+    }
+
+    /** Schedules the passes. Call this once, before the node saves any file through the engine. */
+    public void start() {
+        isStarted = true;
+        metadata.keepCopies(cause -> listener.notice("Cannot check the state files for damage: " + cause.getMessage()));
+        passLater();
+    }
+
+    private void passLater() {
+        ports.scheduler()
+                .after(Math.max(MIN_PAUSE_MILLIS, millisFor(snapshots.fileBytes())), () -> new Pass(null, false)
+                        .begin());
+    }
+
+    private static long millisFor(long bytes) {
+        return Math.min(MAX_PASS_MILLIS, bytes / BYTES_PER_MILLI);
+    }
+
+    /**
+     * Checks what can be rewritten once more, because the good copy is about to go.
+     *
+     * @param isSnapshotVerified whether the shutdown has written a snapshot
+     */
+    void beforeClosing(boolean isSnapshotVerified, Runnable close) {
+        if (isStarted) {
+            new Pass(close, isSnapshotVerified).begin();
+        } else {
+            close.run();
+        }
+    }
+
+    private final class Pass {
+        /** Continues the shutdown; null in a periodic pass. */
+        private final Runnable close;
+
+        private final LogCheck log;
+        private final long begunNanos = ports.clock().nanoTime();
+        private final long snapshotsBefore = snapshots.takenCount();
+        private final Set<String> messages = new HashSet<>();
+        private final PacedBackground paced =
+                new PacedBackground(ports.background(), ports.scheduler(), ports.clock(), wal::lastCommit);
+        private boolean isComplete = true;
+
+        Pass(Runnable close, boolean isSnapshotVerified) {
+            this.close = close;
+            this.log = new LogCheck(ports.disk(), settings, writer, wal.lastCommit(), isSnapshotVerified);
+        }
+
+        private boolean isCancelled() {
+            return close == null ? !state.isOpen() : state.fatal() != null;
+        }
+
+        void begin() {
+            if (isCancelled()) {
+                end();
+                return;
+            }
+            metadata.repair(this::foundRepairable, failure -> {
+                if (failure != null) {
+                    failed(failure);
+                }
+                readLog(false);
+            });
+        }
+
+        private void readLog(boolean isDone) {
+            boolean isLate = close != null && ports.clock().nanoTime() - begunNanos >= CLOSING_NANOS;
+            if (isDone || isLate || isCancelled() || isLogReplaced()) {
+                closeLog();
+            } else {
+                paced.run(log::step, this::readLog, failedThen(this::closeLog));
+            }
+        }
+
+        private boolean isLogReplaced() {
+            return snapshots.isInProgress() || snapshots.takenCount() != snapshotsBefore;
+        }
+
+        private void closeLog() {
+            paced.runLast(
+                    () -> {
+                        log.close();
+                        return null;
+                    },
+                    () -> {});
+            if (isCancelled()) {
+                end();
+            } else if (snapshots.isInProgress()) {
+                // A snapshot verifies itself, so it stands in for the check.
+                snapshots.begin(taken -> listTable(), failedThen(this::listTable));
+            } else if (log.damage() == null || isLogReplaced()) {
+                listTable();
+            } else {
+                foundRepairable(log.damage());
+                snapshots.rewrite(taken -> listTable(), this::notRewritten);
+            }
+        }
+
+        private void notRewritten(Throwable cause) {
+            listener.snapshotFailed();
+            tell("The corrupt file could not be rewritten. Unless a later snapshot succeeds, the next start will need"
+                    + " --salvage. Cause: " + cause.getMessage());
+            listTable();
+        }
+
+        private void listTable() {
+            if (onDisk == null || !state.isOpen()) {
+                end();
+                return;
+            }
+            ports.readers()
+                    .run(
+                            onDisk.table()::fileSizes,
+                            sizes -> {
+                                long total = sizes.values().stream()
+                                        .mapToLong(Long::longValue)
+                                        .sum();
+                                verifyTable(sizes.entrySet().iterator(), millisFor(total) / (total + 1.0));
+                            },
+                            failedThen(this::end));
+        }
+
+        private void verifyTable(Iterator<Map.Entry<String, Long>> files, double millisPerByte) {
+            if (isCancelled() || !files.hasNext()) {
+                end();
+                return;
+            }
+            Map.Entry<String, Long> file = files.next();
+            Runnable next = () -> ports.scheduler()
+                    .after((long) (file.getValue() * millisPerByte), () -> verifyTable(files, millisPerByte));
+            ports.readers()
+                    .run(
+                            () -> {
+                                onDisk.table().verifyFile(file.getKey());
+                                return null;
+                            },
+                            intact -> next.run(),
+                            failedThen(next));
+        }
+
+        private Consumer<Throwable> failedThen(Runnable next) {
+            return cause -> {
+                failed(cause);
+                next.run();
+            };
+        }
+
+        private void failed(Throwable cause) {
+            if (isCancelled()) {
+                return;
+            }
+            if (cause instanceof DamagedTableException) {
+                found(Damage.ofTable(onDisk.number(), cause.getMessage()));
+            } else {
+                isComplete = false;
+                tell("The scrub could not check all files: " + cause.getMessage());
+            }
+        }
+
+        private void foundRepairable(String place) {
+            found("Found corrupt data in " + place
+                    + ". The node still holds the data, and is rewriting the file. Check the disk");
+        }
+
+        private void found(String message) {
+            listener.scrubFoundDamage();
+            tell(message);
+        }
+
+        private void tell(String message) {
+            if (messages.add(message) && !lastMessages.contains(message)) {
+                listener.notice(message);
+            }
+        }
+
+        private void end() {
+            if (close != null) {
+                close.run();
+            } else if (state.isOpen()) {
+                lastMessages = messages;
+                if (isComplete) {
+                    listener.scrubCompleted();
+                }
+                passLater();
+            }
+        }
+    }
+}
