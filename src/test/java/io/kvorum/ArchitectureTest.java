@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -75,9 +76,15 @@ class ArchitectureTest {
             "embed",
             "cli");
 
-    private static final Pattern MAPPER_CALLS = Pattern.compile(
-            "com\\.fasterxml\\.jackson\\.databind\\."
-                    + "|io\\.vertx\\.core\\.json\\.Json(\\.|(Object|Array)\\.(encode|toBuffer|map|<init>\\(.*(String|Buffer)\\)))");
+    private static final Pattern GLOBAL_MAPPER =
+            Pattern.compile("io\\.vertx\\.(core\\.json\\.(Json|jackson\\.DatabindCodec)\\."
+                    + "|core\\.json\\.Json(Object|Array)\\.(encode|toString|\\w+Buffer|map|<init>\\(.*(String|Buffer)\\))"
+                    + "|core\\.buffer\\.Buffer\\.toJson"
+                    + "|ext\\.web\\.[\\w.]+\\.(json|asJson|asPojo|bodyAsJson|sendJson))");
+
+    private static final Pattern MAPPER_CALLS =
+            Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.|io\\.kvorum\\.runtime\\.ApplicationJson\\.|"
+                    + GLOBAL_MAPPER.pattern());
 
     private static final List<String> PURE = PACKAGES.subList(0, PACKAGES.indexOf("replication"));
     private static final List<String> DETERMINISTIC = PACKAGES.subList(0, PACKAGES.indexOf("replication") + 1);
@@ -353,7 +360,33 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Any release of Vert.x may change these packages, so an upgrade should have few classes to review. */
+    /** The command line has its JVM to itself. {@code ConfigLoader} needs the mapper for the application's objects among settings. */
+    @Test
+    void the_global_mapper_converts_only_the_applications_objects() {
+        noClasses()
+                .that()
+                .haveNameNotMatching("io\\.kvorum\\.(cli\\..*|runtime\\.ApplicationJson|config\\.ConfigLoader)")
+                .should()
+                .accessTargetWhere(describe("Vert.x's global mapper", access -> GLOBAL_MAPPER
+                        .matcher(access.getTarget().getFullName())
+                        .lookingAt()))
+                .because("the application may have configured it; use PlainJson, or ApplicationJson for its objects")
+                .check(CLASSES);
+    }
+
+    /** That module is compiled after this test, so its sources stand in. The other modules have a relocated Vert.x of their own. */
+    @Test
+    void the_cluster_manager_leaves_the_global_mapper_alone_too() throws IOException {
+        Pattern calls = Pattern.compile(
+                "\\bJson(\\.|::)|DatabindCodec|new JsonObject\\([^)]|\\.encode\\(\\)|Json(Object|Array)::encode"
+                        + "|(\\.|::)(encodePrettily|toBuffer|mapTo|mapFrom|toJson(Object|Array|Value))\\b|\\.json\\(\\)");
+        for (Path file : sources(PROJECT.resolve("src/modules/vertx-cluster-manager"))) {
+            assertThat(calls.matcher(Files.readString(file)).results().map(MatchResult::group))
+                    .as("uses of the global mapper in %s", file.getFileName())
+                    .isEmpty();
+        }
+    }
+
     @Test
     void no_call_between_nodes_or_over_http_loads_the_object_mapper() {
         noClasses()
@@ -367,6 +400,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    /** Any release of Vert.x may change these packages, so an upgrade should have few classes to review. */
     @Test
     void only_adapters_use_the_internals_of_vertx() {
         noClasses()
