@@ -1269,6 +1269,11 @@ var Ticket = class {
 var Admission = class {
   #room;
   /**
+   * Only a full queue needs tickets by key, so most leave before they are indexed.
+   * @type {Set<Ticket>}
+   */
+  #unindexed = /* @__PURE__ */ new Set();
+  /**
    * Each key's tickets, oldest first.
    * @type {Map<string, Ticket[]>}
    */
@@ -1287,7 +1292,12 @@ var Admission = class {
     if (this.#room <= 0) this.#makeRoom(keys);
     this.#room--;
     const ticket = new Ticket(keys);
-    for (const key of keys) {
+    this.#unindexed.add(ticket);
+    return ticket;
+  }
+  /** @param {Ticket} ticket */
+  #index(ticket) {
+    for (const key of ticket.keys) {
       const tickets = this.#byKey.get(key);
       if (tickets) {
         (this.#busyKeys[tickets.length - 1] ??= /* @__PURE__ */ new Set()).add(key);
@@ -1296,12 +1306,12 @@ var Admission = class {
         this.#byKey.set(key, [ticket]);
       }
     }
-    return ticket;
   }
   /** @param {Ticket} ticket */
   leave(ticket) {
     if (ticket.refusal) return;
     this.#room++;
+    if (this.#unindexed.delete(ticket)) return;
     for (const key of ticket.keys) {
       const tickets = this.#ticketsOf(key);
       if (tickets.length === 1) {
@@ -1315,6 +1325,8 @@ var Admission = class {
   }
   /** @param {string[]} keys the newcomer's */
   #makeRoom(keys) {
+    for (const ticket of this.#unindexed) this.#index(ticket);
+    this.#unindexed.clear();
     const [busiest] = this.#busyKeys.at(-1) ?? [];
     const longest = this.#ticketsOf(busiest);
     const newest = longest.at(-1);

@@ -38,6 +38,11 @@ export class Ticket {
 export class Admission {
   #room;
   /**
+   * Only a full queue needs tickets by key, so most leave before they are indexed.
+   * @type {Set<Ticket>}
+   */
+  #unindexed = new Set();
+  /**
    * Each key's tickets, oldest first.
    * @type {Map<string, Ticket[]>}
    */
@@ -58,7 +63,13 @@ export class Admission {
     if (this.#room <= 0) this.#makeRoom(keys);
     this.#room--;
     const ticket = new Ticket(keys);
-    for (const key of keys) {
+    this.#unindexed.add(ticket);
+    return ticket;
+  }
+
+  /** @param {Ticket} ticket */
+  #index(ticket) {
+    for (const key of ticket.keys) {
       const tickets = this.#byKey.get(key);
       if (tickets) {
         (this.#busyKeys[tickets.length - 1] ??= new Set()).add(key);
@@ -67,13 +78,13 @@ export class Admission {
         this.#byKey.set(key, [ticket]);
       }
     }
-    return ticket;
   }
 
   /** @param {Ticket} ticket */
   leave(ticket) {
     if (ticket.refusal) return;
     this.#room++;
+    if (this.#unindexed.delete(ticket)) return;
     for (const key of ticket.keys) {
       const tickets = this.#ticketsOf(key);
       if (tickets.length === 1) {
@@ -88,6 +99,8 @@ export class Admission {
 
   /** @param {string[]} keys the newcomer's */
   #makeRoom(keys) {
+    for (const ticket of this.#unindexed) this.#index(ticket);
+    this.#unindexed.clear();
     const [busiest] = this.#busyKeys.at(-1) ?? [];
     const longest = this.#ticketsOf(busiest);
     const newest = longest.at(-1);

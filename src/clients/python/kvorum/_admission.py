@@ -45,6 +45,8 @@ class Admission:
     def __init__(self, limit: int) -> None:
         self._limit = limit
         self._tickets: set[Ticket] = set()
+        # Only a full queue needs tickets by key, so most leave before they are indexed.
+        self._unindexed: dict[Ticket, None] = {}
         # Each key's tickets, oldest first.
         self._by_key: dict[str, dict[Ticket, None]] = {}
         # For each count from 1 up, the keys with more tickets than that. The last are the busiest.
@@ -54,14 +56,25 @@ class Admission:
         if len(self._tickets) >= self._limit:
             self._make_room(ticket)
         self._tickets.add(ticket)
-        for key in ticket.keys:
-            tickets = self._by_key.setdefault(key, {})
-            if tickets:
-                self._keys_above.setdefault(len(tickets), {})[key] = None
-            tickets[ticket] = None
+        self._unindexed[ticket] = None
 
     def leave(self, ticket: Ticket) -> None:
         """If this is interrupted, calling it again completes it."""
+        self._unindexed.pop(ticket, None)
+        if self._by_key:
+            self._remove_from_index(ticket)
+        self._tickets.discard(ticket)
+
+    def _update_index(self) -> None:
+        for ticket in self._unindexed:
+            for key in ticket.keys:
+                tickets = self._by_key.setdefault(key, {})
+                tickets[ticket] = None
+                if len(tickets) > 1:
+                    self._keys_above.setdefault(len(tickets) - 1, {})[key] = None
+        self._unindexed.clear()
+
+    def _remove_from_index(self, ticket: Ticket) -> None:
         for key in ticket.keys:
             tickets = self._by_key.get(key, {})
             tickets.pop(ticket, None)
@@ -71,9 +84,9 @@ class Admission:
                 keys.pop(key, None)
                 if not keys:
                     del self._keys_above[len(tickets)]
-        self._tickets.discard(ticket)
 
     def _make_room(self, newcomer: Ticket) -> None:
+        self._update_index()
         busiest_keys = self._keys_above.get(len(self._keys_above), {})
         longest = self._by_key.get(next(reversed(busiest_keys), ""), {})
         own_length = max([len(self._by_key.get(key, ())) for key in newcomer.keys], default=0)

@@ -81,7 +81,7 @@ class Call:
             request.give_up()
 
     def count_pending(self) -> int:
-        return len([request for request in self.requests if not request.has_ended()])
+        return len([request for request in self.requests if request.result is None])
 
     async def _prepare(self) -> None:
         self._transport.record_call()

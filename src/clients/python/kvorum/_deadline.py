@@ -34,7 +34,7 @@ class Deadline:
 
     @property
     def time(self) -> float:
-        return self.started_at + self._timeout
+        return (self.started_at if self._served_at else self._started_at) + self._timeout
 
     def remaining(self) -> float:
         return self.time - now()
@@ -53,8 +53,9 @@ class Deadline:
             self._served_at = served_at
 
     def leave_queue(self) -> None:
-        self._started_at = self.started_at
-        self._served_at = None
+        if self._served_at:
+            self._started_at = self.started_at
+            self._served_at = None
 
     async def wait_for(self, condition: Condition, predicate: Callable[[], object]) -> bool:
         """Returns whether the predicate became true in time."""

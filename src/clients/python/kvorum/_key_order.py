@@ -91,7 +91,11 @@ class KeyOrder:
             return
 
         queue = queue or self._create_queue(request.key)
-        if is_urgent and queue.running and queue.running_kind is not _Kind.PLAIN_WRITE:
+        if not queue.running and not queue.waiting:
+            queue.running_kind = kind
+            queue.run(request)
+            return
+        if is_urgent and queue.running_kind is not _Kind.PLAIN_WRITE:
             queue.run(request)
             return
         queue.waiting[request] = kind

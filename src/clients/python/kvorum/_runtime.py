@@ -77,8 +77,9 @@ class Condition:
         self._waiters: set[Event] = set()
 
     def notify_all(self) -> None:
-        for waiter in self._waiters.copy():
-            waiter.set()
+        if self._waiters:
+            for waiter in self._waiters.copy():
+                waiter.set()
 
     async def wait_for(self, predicate: Callable[[], object], deadline: float = math.inf) -> bool:
         """Returns whether the predicate became true before the deadline."""

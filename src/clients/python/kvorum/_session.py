@@ -134,7 +134,10 @@ class Session:
                         ticket.refuse()
             unsent = requests
             while unsent:
-                ready, unsent = await self._wait_for_turns(unsent)
+                if len(unsent) == 1 and unsent[0].has_turn:
+                    ready, unsent = unsent, []
+                else:
+                    ready, unsent = await self._wait_for_turns(unsent)
                 for request in ready:
                     if request.write and (delay := request.write.delay()):
                         await self.runtime.sleep(min(delay, request.deadline.remaining()))
@@ -167,10 +170,8 @@ class Session:
 
     async def _wait_for_turns(self, requests: list[Request]) -> tuple[list[Request], list[Request]]:
         """Waits until some are ready, and returns those and the rest."""
-        if all(map(_is_ready, requests)):
-            return requests, []
         first = requests[0]
-        for request in requests:
+        for request in filterfalse(_is_ready, requests):
             request.changed = first.changed
         if not await first.deadline.wait_for(first.changed, lambda: any(map(_is_ready, requests))):
             first.give_up()

@@ -3,7 +3,9 @@
 import random
 import sys
 import time
+from collections.abc import Callable
 from datetime import datetime, timedelta
+from functools import partial
 
 Duration = float | timedelta
 
@@ -12,12 +14,10 @@ uniform = random.SystemRandom().uniform
 
 _LEAP_TOLERANCE = 1
 
-
-def now() -> float:
-    """Monotonic seconds. On Linux they count a suspension, during which a lease runs out too."""
-    if sys.platform == "linux":
-        return time.clock_gettime(time.CLOCK_BOOTTIME)
-    return time.monotonic()
+# Monotonic seconds. On Linux they count a suspension, during which a lease runs out too.
+now: Callable[[], float] = time.monotonic
+if sys.platform == "linux":
+    now = partial(time.clock_gettime, time.CLOCK_BOOTTIME)
 
 
 class LeapDetector:

@@ -46,7 +46,7 @@ class Transport:
 
     @property
     def is_stopped(self) -> bool:
-        return self._is_stopped or self.is_inherited
+        return self._is_stopped or self._process != os.getpid()
 
     def stop(self) -> None:
         """Tells all calls and background work to end, without waiting for them."""
