@@ -72,7 +72,7 @@ public final class LockSimulation {
     }
 
     private void start() {
-        LockTerms terms = random.nextInt(4) > 0 ? LockTerms.DEFAULT : LockTerms.explicit(pick(List.of(3_000, 40_000)));
+        LockTerms terms = random.nextInt(3) > 0 ? LockTerms.DEFAULT : LockTerms.explicit(pick(List.of(3_000, 40_000)));
         // An explicit lease may end before a longer member timeout does, which LocksTest covers.
         cluster.start(pick(List.of(2_000, 8_000, terms.isExplicit() ? 8_000 : 30_000)), terms);
     }
