@@ -164,7 +164,8 @@ class ChangeOverIT {
                     restartOneByOne();
                 } else {
                     for (String line : block.lines()) {
-                        shell.run(line);
+                        // The same deadline as the nodes have. A new JVM's TLS handshake counts against it.
+                        shell.run(line.replace("kvorum cluster status", "kvorum cluster status --timeout 15s"));
                     }
                     copyFilesToNodes();
                 }
