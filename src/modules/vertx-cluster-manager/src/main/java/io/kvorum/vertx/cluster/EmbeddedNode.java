@@ -5,13 +5,11 @@ import io.kvorum.client.RawClient;
 import io.kvorum.config.DeploymentConfig;
 import io.kvorum.config.KvorumConfig;
 import io.kvorum.embed.EmbeddedKvorum;
-import io.kvorum.runtime.PlainJson;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -84,10 +82,10 @@ final class EmbeddedNode {
     private static JsonObject parse(String text) {
         try {
             // Editors on Windows begin a file with a byte order mark.
-            return PlainJson.object(Buffer.buffer(
+            return ManagerJson.object(
                     text.startsWith("{")
                             ? text
-                            : Files.readString(Path.of(text)).replaceFirst("^\\uFEFF", "")));
+                            : Files.readString(Path.of(text)).replaceFirst("^\\uFEFF", ""));
         } catch (IOException | DecodeException e) {
             throw new IllegalArgumentException(
                     "node must be a node's settings as a JSON object without trailing commas, or the path of a file with them. "

@@ -1,7 +1,5 @@
 package io.kvorum.vertx.cluster;
 
-import io.kvorum.bus.JsonObjects;
-import io.kvorum.runtime.ApplicationJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -56,6 +54,6 @@ record Heartbeat(long sequence, NodeInfo info, List<Long> revisions, long timeou
 
     /** The metadata is the application's, and may hold objects that only its mapper can write. */
     private static JsonObject plain(JsonObject metadata) {
-        return metadata == null ? null : JsonObjects.readWithScale("The metadata", ApplicationJson.bytes(metadata));
+        return metadata == null ? null : ManagerJson.object(ManagerJson.applicationText(metadata));
     }
 }

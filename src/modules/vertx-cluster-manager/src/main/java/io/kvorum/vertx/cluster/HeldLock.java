@@ -3,7 +3,6 @@ package io.kvorum.vertx.cluster;
 import io.kvorum.recipe.LockHandle;
 import io.kvorum.recipe.LockHeldException;
 import io.kvorum.recipe.LockOptions;
-import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -186,7 +185,7 @@ final class HeldLock implements LockHandle {
             LOG.warn(
                     "The key of the lock {} has expired. This member keeps the lock, but a client outside the Vert.x"
                             + " cluster may have acquired it too",
-                    PlainJson.text(name));
+                    ManagerJson.text(name));
         }
         hasExpired = true;
     }
@@ -214,7 +213,7 @@ final class HeldLock implements LockHandle {
             return;
         }
         isOver = true;
-        LOG.warn("The lock {} was lost. {}", PlainJson.text(name), reason);
+        LOG.warn("The lock {} was lost. {}", ManagerJson.text(name), reason);
         // An explicit lease promises its holder the whole margin.
         scheduler
                 .after(GRACE_MILLIS)

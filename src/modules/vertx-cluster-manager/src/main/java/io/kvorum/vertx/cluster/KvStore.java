@@ -13,10 +13,8 @@ import io.kvorum.client.UnknownOutcomeException;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.WatchStream;
-import io.kvorum.runtime.PlainJson;
 import io.kvorum.version.Value;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
@@ -68,7 +66,7 @@ final class KvStore implements SharedStore {
 
     /** Anybody may have written a lock's key. */
     private static JsonObject document(GetResult read) {
-        return read.value().isJson() && PlainJson.value(Buffer.buffer(read.text())) instanceof JsonObject document
+        return read.value().isJson() && ManagerJson.value(read.text()) instanceof JsonObject document
                 ? document
                 : new JsonObject();
     }
@@ -77,7 +75,7 @@ final class KvStore implements SharedStore {
     public Future<Void> put(String key, JsonObject value) {
         return client.put(
                         root + key,
-                        Value.json(PlainJson.text(value)),
+                        Value.json(ManagerJson.text(value)),
                         MAJORITY.ttl(TTL).context(contexts.remove(key)))
                 .onSuccess(put -> contexts.put(key, put.context()))
                 .mapEmpty();
@@ -92,7 +90,7 @@ final class KvStore implements SharedStore {
     @Override
     public Future<Written> compareAndSet(String key, String etag, JsonObject value, Duration ttl) {
         PutOptions condition = etag == null ? MAJORITY.ifAbsent() : MAJORITY.ifMatch(etag);
-        return client.put(path(key), Value.json(PlainJson.text(value)), ttl == null ? condition : condition.ttl(ttl))
+        return client.put(path(key), Value.json(ManagerJson.text(value)), ttl == null ? condition : condition.ttl(ttl))
                 .map(put -> new Written(put.etag(), packed(put.timestamp())))
                 .recover(failure -> ifOvertaken(failure, null));
     }
@@ -127,10 +125,7 @@ final class KvStore implements SharedStore {
                         boolean hasValue = event.type() == WatchEvent.Type.PUT;
                         listener.accept(
                                 event.key().substring(root.length()),
-                                hasValue
-                                        ? PlainJson.object(
-                                                Buffer.buffer(event.entry().text()))
-                                        : null);
+                                hasValue ? ManagerJson.object(event.entry().text()) : null);
                     }
                 });
         return watch::close;

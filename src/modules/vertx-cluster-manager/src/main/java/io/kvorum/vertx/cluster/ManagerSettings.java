@@ -2,8 +2,6 @@ package io.kvorum.vertx.cluster;
 
 import io.kvorum.client.KvClientOptions;
 import io.kvorum.config.KvorumConfig;
-import io.kvorum.runtime.ApplicationJson;
-import io.kvorum.runtime.PlainJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -91,7 +89,7 @@ record ManagerSettings(
         if (!CLUSTER_NAME.matcher(clusterName).matches()) {
             throw new IllegalArgumentException(
                     "clusterName must be 1 to 64 letters, digits, dots, hyphens or underscores, got "
-                            + PlainJson.text(clusterName));
+                            + ManagerJson.text(clusterName));
         }
         return new ManagerSettings(
                 options.batching(true).waitQueue(Math.max(MIN_WAIT_QUEUE, options.waitQueue())),
@@ -135,7 +133,7 @@ record ManagerSettings(
             return otherwise;
         }
         String refusal = name + " must be between 1s and " + maxMinutes + "m, in milliseconds or with a unit, got "
-                + ApplicationJson.text(value);
+                + ManagerJson.applicationText(value);
         Duration duration;
         try {
             // The client's reader of durations, so that all settings take the same forms.

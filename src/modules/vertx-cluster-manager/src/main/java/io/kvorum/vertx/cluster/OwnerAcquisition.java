@@ -1,7 +1,6 @@
 package io.kvorum.vertx.cluster;
 
 import io.kvorum.recipe.LockHeldException;
-import io.kvorum.runtime.PlainJson;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
@@ -104,7 +103,7 @@ final class OwnerAcquisition {
             HeldLock held = new HeldLock(name, keys, terms, publisher.lease(), scheduler, written, sentMillis);
             return held.start()
                     ? Future.succeededFuture(held)
-                    : Future.failedFuture(new TimeoutException("Could not acquire the lock " + PlainJson.text(name)
+                    : Future.failedFuture(new TimeoutException("Could not acquire the lock " + ManagerJson.text(name)
                             + ": its lease ended before Kvorum answered. Check `kvorum cluster status`"));
         });
     }

@@ -2,7 +2,6 @@ package io.kvorum.vertx.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.runtime.PlainJson;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.List;
@@ -31,7 +30,7 @@ class MemberDocumentsTest {
     void metadata_may_hold_what_only_the_applications_mapper_can_write() {
         NodeInfo info = new NodeInfo("host", 4, JsonObject.of("roles", Set.of("web")));
 
-        assertThat(PlainJson.text(new Heartbeat(3, info, List.of(), 6, List.of()).toJson()))
+        assertThat(ManagerJson.text(new Heartbeat(3, info, List.of(), 6, List.of()).toJson()))
                 .contains("\"metadata\":{\"roles\":[\"web\"]}");
     }
 }
