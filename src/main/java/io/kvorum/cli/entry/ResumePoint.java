@@ -14,7 +14,7 @@ import java.nio.file.Path;
  *
  * @param length the length of the lines before the first that is incomplete
  * @param firstKey the key of the first line, or null if that line is incomplete
- * @param lastKey the key of the last of those lines, or null if there is none
+ * @param lastKey the last key in those lines, or null if there is none
  */
 public record ResumePoint(long length, String firstKey, String lastKey) {
     public static final ResumePoint BEGINNING = new ResumePoint(0, null, null);
@@ -38,12 +38,16 @@ public record ResumePoint(long length, String firstKey, String lastKey) {
                     break;
                 }
                 String text = isTorn ? null : Utf8.decodeOrNull(line);
+                long length = point.length + line.length + 1;
+                if (text != null && text.isBlank() && point.length > 0) {
+                    point = new ResumePoint(length, point.firstKey, point.lastKey);
+                    continue;
+                }
                 if (text == null || !(EntryForm.read(0, text) instanceof Item.Entry entry)) {
                     throw new IOException("line " + lines.number()
                             + " was not written by \"kvorum export\", so the export cannot be resumed");
                 }
-                point = new ResumePoint(
-                        point.length + line.length + 1, point.length == 0 ? entry.key() : point.firstKey, entry.key());
+                point = new ResumePoint(length, point.length == 0 ? entry.key() : point.firstKey, entry.key());
             }
         }
         return point;

@@ -264,4 +264,14 @@ class RunsTest {
         Files.writeString(file, "\0\0\0 a video");
         assertThatThrownBy(() -> ResumePoint.find(file)).hasMessageContaining("line 1");
     }
+
+    @Test
+    void an_export_goes_on_behind_blank_lines_with_either_line_ending(@TempDir Path directory) throws IOException {
+        for (String ending : List.of("\n", "\r\n")) {
+            String kept = (lines(0, 1) + "\n \t\n" + lines(1, 2) + "\n").replace("\n", ending);
+            Path file = Files.writeString(directory.resolve("export"), kept + "{\"key");
+
+            assertThat(ResumePoint.find(file)).isEqualTo(new ResumePoint(kept.length(), "k0000", "k0001"));
+        }
+    }
 }
