@@ -28,7 +28,8 @@ public interface Disk {
     /**
      * Opens a file for writing at any offset. Creates it if necessary, and never truncates it. The caller closes it.
      *
-     * @throws NotOpenedException if descriptors have run out or permission is denied, in which case nothing was created
+     * @throws NotOpenedException if descriptors have run out, permission is denied or the directory {@link #isReplaced}. Nothing was
+     *     created then
      */
     DiskFile open(String name) throws IOException;
 
@@ -46,6 +47,11 @@ public interface Disk {
 
     /** Bytes that can still be written before the disk is full. */
     long usableBytes() throws IOException;
+
+    /** Whether another directory has taken this one's place. Its files cannot be opened for writing, renamed or deleted. */
+    default boolean isReplaced() {
+        return false;
+    }
 
     /** A file open for writing. Used by one thread at a time. */
     interface DiskFile extends AutoCloseable {

@@ -3,8 +3,8 @@ package io.kvorum.port;
 import java.io.IOException;
 
 /**
- * A file could not be opened or created, for lack of descriptors or permission. This has its own type because nothing has changed, and the
- * cause may be transient.
+ * A file could not be opened or created, for lack of descriptors or permission, or because its directory was replaced. This has its own
+ * type because nothing has changed, and the cause may be transient.
  */
 public final class NotOpenedException extends IOException {
     private static final long serialVersionUID = 1L;

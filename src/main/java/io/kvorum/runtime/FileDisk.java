@@ -22,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,6 +67,11 @@ public final class FileDisk implements Disk, AutoCloseable {
     /** Null on Windows. Kept open, because running out of descriptors would otherwise count as a failed sync. */
     private final FileChannel directoryChannel;
 
+    /** The inodes of the two channels, which cannot be reused while those are open. Null on Windows. */
+    private final Object lockKey;
+
+    private final Object directoryKey;
+
     private final DiskErrors errors = new DiskErrors();
     private volatile Function<Path, UringFile> overwriting = path -> null;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -74,7 +81,13 @@ public final class FileDisk implements Disk, AutoCloseable {
         // Finding the store reads the mount table, so do it once. Querying the store is cheap.
         this.store = storeOrNull(directory);
         this.lockChannel = lockChannel;
+        this.lockKey = fileKey(directory.resolve(LOCK));
+        this.directoryKey = fileKey(directory);
         this.directoryChannel = Directories.open(directory);
+    }
+
+    private static Object fileKey(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
     /**
@@ -238,8 +251,29 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
+    /** The lock file also reveals a directory that was emptied and filled from a copy. Merely deleting it replaces nothing. */
+    @Override
+    public boolean isReplaced() {
+        try {
+            return exists(LOCK)
+                    ? !Objects.equals(lockKey, fileKey(path(LOCK)))
+                    : !Objects.equals(directoryKey, fileKey(directory));
+        } catch (IOException unreachable) {
+            // Any change to the directory fails too, and reports the cause.
+            return false;
+        }
+    }
+
+    private void requireNotReplaced() throws NotOpenedException {
+        if (isReplaced()) {
+            throw new NotOpenedException(
+                    "The data directory " + directory + " was replaced while the node was running", null);
+        }
+    }
+
     @Override
     public DiskFile open(String name) throws IOException {
+        requireNotReplaced();
         try {
             Path path = path(name);
             FileChannel channel = OwnerOnly.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -263,6 +297,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public void rename(String from, String to) throws IOException {
+        requireNotReplaced();
         try {
             Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
@@ -272,6 +307,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public void delete(String name) throws IOException {
+        requireNotReplaced();
         Files.deleteIfExists(path(name));
     }
 

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvorum.storage.StorageException;
 import io.kvorum.testing.Http;
+import io.kvorum.testing.LoggedLines;
+import io.kvorum.testing.NeedsPosix;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,5 +74,29 @@ class SalvagedNodeTest extends NodesTest {
         nodes.start("node1");
 
         assertThat(Http.get(kv("node1", "k")).body()).contains("sound");
+    }
+
+    @Test
+    @NeedsPosix
+    void a_directory_that_is_swapped_in_under_a_running_node_is_not_taken_for_damage() throws IOException {
+        Path data = directory.resolve("node1");
+        nodes.start(1);
+        assertThat(Http.put(kv("node1", "k"), "restored").status()).isEqualTo(200);
+        nodes.stop("node1");
+        Path copy = Files.move(data, directory.resolve("copy"));
+        nodes.start("node1");
+        assertThat(Http.put(kv("node1", "k"), "unwanted").status()).isEqualTo(200);
+        Files.move(data, directory.resolve("aside"));
+        Files.move(copy, data);
+
+        try (LoggedLines lines = LoggedLines.of("io.kvorum.storage")) {
+            assertThatThrownBy(() -> nodes.stop("node1")).hasMessageContaining("was replaced");
+            assertThat(lines.all())
+                    .anyMatch(line -> line.startsWith("WARN The data directory was replaced"))
+                    .noneMatch(line -> line.contains("corrupt"));
+        }
+        nodes.start("node1");
+
+        assertThat(Http.get(kv("node1", "k")).body()).contains("restored");
     }
 }

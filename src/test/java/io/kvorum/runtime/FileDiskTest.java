@@ -206,4 +206,23 @@ class FileDiskTest extends DiskContract {
         assertThatThrownBy(() -> opened.exists("..")).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> opened.exists("")).isInstanceOf(IllegalStateException.class);
     }
+
+    @Test
+    @NeedsPosix
+    void a_directory_that_was_refilled_or_swapped_is_not_changed() throws IOException {
+        disk().open("kept").close();
+        Path directory = disk.directory();
+        Files.delete(directory.resolve(FileDisk.LOCK));
+        assertThat(disk.isReplaced()).isFalse();
+
+        Files.createFile(directory.resolve(FileDisk.LOCK));
+        assertThatThrownBy(() -> disk.open("new")).isInstanceOf(NotOpenedException.class);
+        assertThatThrownBy(() -> disk.rename("kept", "new")).hasMessageContaining("was replaced");
+        assertThatThrownBy(() -> disk.delete("kept")).hasMessageContaining("was replaced");
+        assertThat(disk.list()).containsExactly("kept");
+
+        Files.move(directory, temporary.resolve("aside"));
+        Files.createDirectory(directory);
+        assertThat(disk.isReplaced()).isTrue();
+    }
 }

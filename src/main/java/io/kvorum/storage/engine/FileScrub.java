@@ -128,7 +128,7 @@ public final class FileScrub {
                 end();
                 return;
             }
-            metadata.repair(this::foundRepairable, failure -> {
+            metadata.repair(this::foundRepairable, this::foundReplaced, failure -> {
                 if (failure != null) {
                     failed(failure);
                 }
@@ -228,6 +228,15 @@ public final class FileScrub {
                 isComplete = false;
                 tell("The scrub could not check all files: " + cause.getMessage());
             }
+        }
+
+        private void foundReplaced() {
+            isComplete = false;
+            found(
+                    "The data directory was replaced while the node was running, so the scrub leaves it alone. Writes still"
+                            + " go to the former files. Stop the node now. Then put the former directory back, or delete"
+                            + " lives.json from the new one to start on it as on old files");
+            end();
         }
 
         private void foundRepairable(String place) {

@@ -90,8 +90,8 @@ public final class Metadata {
     }
 
     /** See {@link SmallFiles#repair}. Also works while the engine is closing. */
-    void repair(Consumer<String> damaged, Consumer<Throwable> done) {
-        files.repair(damaged, done);
+    void repair(Consumer<String> damaged, Runnable replaced, Consumer<Throwable> done) {
+        files.repair(damaged, replaced, done);
     }
 
     PromiseFloor promiseFloor() {

@@ -9,6 +9,7 @@ import io.kvorum.storage.FsyncFailedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -63,13 +64,26 @@ public final class SmallFiles {
      * Rewrites the files that are damaged or missing.
      *
      * @param damaged receives the name of each such file
+     * @param replaced runs instead of {@code done} if the directory {@link Disk#isReplaced}
      * @param done as in {@link #replace}
      */
-    public void repair(Consumer<String> damaged, Consumer<Throwable> done) {
+    public void repair(Consumer<String> damaged, Runnable replaced, Consumer<Throwable> done) {
         List<String> names = new ArrayList<>();
-        change("A state file", () -> copies.repair(names), failure -> {
-            names.forEach(damaged);
-            done.accept(failure);
+        AtomicBoolean isReplaced = new AtomicBoolean();
+        Change repair = () -> {
+            if (disk.isReplaced()) {
+                isReplaced.set(true);
+            } else {
+                copies.repair(names);
+            }
+        };
+        change("A state file", repair, failure -> {
+            if (isReplaced.get()) {
+                replaced.run();
+            } else {
+                names.forEach(damaged);
+                done.accept(failure);
+            }
         });
     }
 
