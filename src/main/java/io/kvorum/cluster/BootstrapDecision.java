@@ -161,17 +161,19 @@ public record BootstrapDecision(
     }
 
     /**
-     * Refuses the directory of another cluster's only member. Other foreign directories lack a quorum, but this one would
-     * answer clients from its own keys.
+     * Refuses the foreign directories that could do harm once started. That of a cluster's only member would answer
+     * clients from its own keys. One without a member list would take the seeds' list, and then pass as theirs.
      *
+     * @param settled the settled list on disk, or {@link Topology#NONE}
      * @param isEmpty whether the node holds no records
      */
-    public Optional<Step> refuseForeignDisk(Collection<ProbeResult> seen, boolean isEmpty) {
-        return new SeedClusters(this, seen)
-                .claimant(isEmpty)
+    public Optional<Step> refuseForeignDisk(Collection<ProbeResult> seen, Topology settled, boolean isEmpty) {
+        SeedClusters clusters = new SeedClusters(this, seen);
+        return clusters.claimant(isEmpty)
+                .or(() -> clusters.stranger(settled, isEmpty))
                 .map(seed -> new Refuse(
                         "The data directory belongs to a different cluster than the node at " + seed.address()
-                                + ", whose cluster already has a " + self.id()
+                                + (belongsTo(seed.topology()) ? ", whose cluster already has a " + self.id() : "")
                                 + ". Correct cluster.peers or cluster.join, mount the node's own disk, or start it with an empty --data-dir."
                                 + " To migrate the old keys, use \"kvorum export\" and \"kvorum import\""));
     }

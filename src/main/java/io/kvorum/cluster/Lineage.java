@@ -19,11 +19,28 @@ public record Lineage(String node, Topology list) {
 
     /** Whether this cluster shares no id with the other node's, and has run a node of its own under that name. */
     boolean hasNamesakeOf(Lineage other) {
-        return idStatedBy(other.node) != null && !other.ids().isEmpty() && Collections.disjoint(ids(), other.ids());
+        return idStatedBy(other.node) != null && hasOtherIdsThan(other);
+    }
+
+    /** Whether taking the seed's member list in place of this one would bring the directory into another cluster. */
+    boolean isStrangerTo(Lineage seed, boolean isEmpty) {
+        if (list.hasAlwaysHadOnly(node)) {
+            // A single node may join any cluster, but not in another's place.
+            return seed.hasNamesakeOf(this) && (!isEmpty || excludes(seed));
+        }
+        return hasOtherIdsThan(seed) && !hasBlankEntryFor(seed) && !seed.hasBlankEntryFor(this);
+    }
+
+    private boolean hasOtherIdsThan(Lineage other) {
+        return !ids().isEmpty() && !other.ids().isEmpty() && Collections.disjoint(ids(), other.ids());
+    }
+
+    private boolean hasBlankEntryFor(Lineage other) {
+        return list.isNode(other.node) && idStatedBy(other.node) == null;
     }
 
     private boolean awaits(Lineage other) {
-        return list.isNode(other.node) ? idStatedBy(other.node) == null : mayHaveStartedOverAlone(other);
+        return list.isNode(other.node) ? hasBlankEntryFor(other) : mayHaveStartedOverAlone(other);
     }
 
     /** A member without seeds that loses its disk founds a later cluster of one, at the address that it still has. */

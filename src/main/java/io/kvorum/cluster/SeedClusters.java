@@ -76,6 +76,15 @@ final class SeedClusters {
                 .findFirst();
     }
 
+    /** A seed, if this node has lost its member list, and its settled list comes from the cluster of none of the seeds. */
+    Optional<ProbeResult> stranger(Topology settled, boolean isEmpty) {
+        Lineage own = new Lineage(node.self().id(), settled);
+        boolean isForeign = node.stored() == null
+                && seeds.stream()
+                        .allMatch(seed -> own.isStrangerTo(new Lineage(seed.node(), seed.topology()), isEmpty));
+        return isForeign ? seeds.stream().findFirst() : Optional.empty();
+    }
+
     /** Whether this node probed the address for that very id. A join address names no id, and so proves nothing. */
     private boolean isExpected(ProbeResult one) {
         return Stream.concat(node.stored().nodes().stream(), node.peers().stream())

@@ -33,6 +33,9 @@ final class Peer {
     /** How long after its start a node may be slow or not ready, and still be about to respond. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** One refusal proves little, because founders have different ids at first, and a probe between them may time out. */
+    private static final int REFUSALS_TO_WARN = 2;
+
     private final String node;
     private final PeerHealth health;
     private final Clock clock;
@@ -41,6 +44,8 @@ final class Peer {
     private volatile String address;
     /** Whether the current outage has been logged. */
     private boolean reported;
+    /** How many calls of the current outage another cluster has refused. That cause is logged even if the outage was. */
+    private long foreignRefusals;
 
     private volatile boolean answers;
     /** The {@link Sickness#HEADER} of the peer's last successful response; null if that response had none. */
@@ -111,6 +116,7 @@ final class Peer {
 
     synchronized void answered() {
         isLeftToPings = false;
+        foreignRefusals = 0;
         // A peer with a hung disk answers each ping and fails each write. The log shows that as one outage.
         if ((reported || !health.reachable()) && !Sickness.DISK_HUNG.wireName().equals(sickness)) {
             if (reported) {
@@ -211,7 +217,7 @@ final class Peer {
         health.presumeUp();
     }
 
-    synchronized void failed(FailedCall call, String reason) {
+    synchronized void failed(FailedCall call, Throwable cause) {
         answers = false;
         lastFailed = call;
         // A request that probes a closed port fails definitely, but behind a proxy each such write would be left in
@@ -219,7 +225,11 @@ final class Peer {
         isLeftToPings |= call.metProxy();
         KvorumException why = call.why();
         long now = clock.nanoTime();
-        if (mayNotHaveStarted(why, now)) {
+        String reason = PeerHttp.reason(cause);
+        if (cause instanceof ForeignClusterException && ++foreignRefusals == REFUSALS_TO_WARN) {
+            log.unavailable(node, address, reason);
+            reported = true;
+        } else if (mayNotHaveStarted(why, now)) {
             if (health.reachable()) {
                 log.notYetReachable(node, address, reason);
             }

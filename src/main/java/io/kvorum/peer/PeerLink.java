@@ -208,8 +208,7 @@ final class PeerLink {
                         // A TCP proxy sends no response of its own, but keeps accepting connections and dropping them.
                         boolean wasDropped = isProbe && !wasSlow && known.code() == FailureCode.OUTCOME_UNKNOWN;
                         boolean metProxy = failure instanceof ProxyReplyException || wasDropped;
-                        peer.failed(
-                                new Peer.FailedCall(known, beganNanos, wasSlow, metProxy), PeerHttp.reason(failure));
+                        peer.failed(new Peer.FailedCall(known, beganNanos, wasSlow, metProxy), failure);
                         failWaiting();
                     } else if (failure instanceof KvorumException) {
                         peer.answered();

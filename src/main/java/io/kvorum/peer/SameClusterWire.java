@@ -8,7 +8,6 @@ import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.protocol.InternalHeaders;
 import io.vertx.core.Future;
-import java.net.ConnectException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -56,7 +55,7 @@ public final class SameClusterWire implements Wire {
         if (reply.status() == FailureCode.FOREIGN_CLUSTER.status()) {
             KvorumException problem = PeerHttp.problem(reply);
             return problem.facts().containsKey(ClusterId.ATTRIBUTE) || isFromForeignSeed(call, reply)
-                    ? Future.failedFuture(new ConnectException(problem.getMessage()))
+                    ? Future.failedFuture(new ForeignClusterException(problem.getMessage()))
                     : Future.succeededFuture(reply);
         }
         PeerIdentity peer = InternalHeaders.identity(reply::header, call.address());

@@ -65,6 +65,7 @@ public final class Discovery {
     private final BootstrapDecision decision;
     private final Newcomer newcomer;
     private final ConflictSetting conflicts;
+    private final Topology settled;
     private final boolean isEmpty;
     private final SeedProbe seedProbe;
     private final Scheduler scheduler;
@@ -90,6 +91,7 @@ public final class Discovery {
             BootstrapDecision decision,
             Newcomer newcomer,
             ConflictSetting conflicts,
+            Topology settled,
             boolean isEmpty,
             SeedProbe seedProbe,
             Scheduler scheduler,
@@ -98,6 +100,7 @@ public final class Discovery {
         this.decision = decision;
         this.newcomer = newcomer;
         this.conflicts = conflicts;
+        this.settled = settled;
         this.isEmpty = isEmpty;
         this.seedProbe = seedProbe;
         this.scheduler = scheduler;
@@ -138,6 +141,7 @@ public final class Discovery {
                 decision,
                 new Newcomer(config, decision.founders(), ports.clock()),
                 stored.conflicts(),
+                stored.settled(),
                 stored.isEmpty(),
                 new SeedProbe(
                         ports.wire(),
@@ -244,7 +248,7 @@ public final class Discovery {
         }
         rounds++;
         lastSeen = seen;
-        BootstrapDecision.Step step = decision.refuseForeignDisk(seen, isEmpty)
+        BootstrapDecision.Step step = decision.refuseForeignDisk(seen, settled, isEmpty)
                 .orElseGet(() -> decision.next(seen, millisSince(begunNanos) < patienceMillis(seen)));
         twinSeen &= step instanceof BootstrapDecision.Twin;
         if (step instanceof BootstrapDecision.Start start) {

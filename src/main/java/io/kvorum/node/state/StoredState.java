@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param directory the directory from which the state was read
  * @param conflicts the conflict policy, which an empty node may yet adopt from its cluster
  * @param topology the last known member list, with the addresses from the configuration; null if there is none
+ * @param settled the settled list, which names the cluster if the member list is lost; {@link Topology#NONE} if unreadable
  * @param peers the configured peers, or the former ones of a node that has neither seeds nor a member list
  * @param voter the node's state as a Paxos voter; null if it is a new voter
  * @param incarnations this node's incarnation, including the current start, and those that it knows of other nodes
@@ -35,6 +36,7 @@ public record StoredState(
         StateDirectory directory,
         ConflictSetting conflicts,
         Topology topology,
+        Topology settled,
         List<Member> peers,
         VoterState voter,
         Incarnations incarnations,
@@ -63,6 +65,7 @@ public record StoredState(
                 directory,
                 conflicts,
                 StartingTopology.read(directory, config, address),
+                directory.peek(StateFile.SETTLED).orElse(Topology.NONE),
                 StartingTopology.peers(directory, config),
                 readVoter(directory, recovered.lostRecords()),
                 countStart(directory, entropy),

@@ -74,6 +74,7 @@ class DiscoveryTest {
                 arrival,
                 new Newcomer(Configs.of("node.id=node2"), arrival.founders(), time.clock()),
                 new ConflictSetting(KvorumConfig.defaults()),
+                Topology.NONE,
                 true,
                 new SeedProbe(
                         this::answer,

@@ -45,6 +45,7 @@ class MemberListDamageTest {
                 files,
                 new ConflictSetting(KvorumConfig.defaults()),
                 stored,
+                Topology.NONE,
                 List.of(),
                 null,
                 Incarnations.of(Incarnation.first(() -> 7)),

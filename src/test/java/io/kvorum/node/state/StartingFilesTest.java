@@ -54,6 +54,7 @@ class StartingFilesTest {
                 directory,
                 new ConflictSetting(KvorumConfig.defaults()),
                 stored,
+                Topology.NONE,
                 List.of(),
                 VOTER,
                 Incarnations.of(Incarnation.first(() -> 1)),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cluster.ClusterId;
 import io.kvorum.sim.cluster.Tuning;
+import io.kvorum.testing.LoggedLines;
 import io.kvorum.version.ConflictPolicy;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node starts on the directory of its namesake in another cluster. */
@@ -72,6 +74,64 @@ class ForeignDiskSchedulesTest {
         assertNode3StaysOut();
     }
 
+    @ParameterizedTest
+    @CsvSource({"FLIPPED,false", "DELETED,true"})
+    void disk_without_its_member_list_is_refused_and_returns_to_its_own_cluster(
+            FileDamage damage, boolean isOtherOlder) {
+        foundBoth(isOtherOlder);
+        mountForeignDisk();
+        site.damage(3, "cluster.json", damage, new Random(1));
+
+        site.boot(3);
+        site.probe();
+        site.probe();
+        assertThat(site.refusedBoot(3)).contains("different cluster", "own disk");
+        assertThat(site.refusedBoot(3, "cluster.join=" + site.address(1))).contains("different cluster");
+        assertThat(site.hasLostData(1)).isFalse();
+        site.remove(3);
+        site.start(4);
+        assertThat(site.refusedBoot(3, "cluster.join=" + site.address(1))).contains("different cluster");
+        site.verify();
+
+        other.node(3).damage(site.node(3).backup());
+        other.start(1, 2, 3);
+        other.verify();
+    }
+
+    @Test
+    void survivor_without_its_member_list_returns_to_nodes_that_started_over() {
+        site.found().verify();
+        site.kill(1, 2, 3);
+        site.damage(3, "cluster.json", FileDamage.DELETED, new Random(1));
+        for (int at = 1; at <= 2; at++) {
+            site.node(at).wipe();
+            site.boot(at);
+        }
+        site.within(60, "a new cluster", () -> ClusterId.of(site.list(1)).isPresent());
+
+        site.start(3);
+
+        assertThat(site.list(3)).isEqualTo(site.list(1));
+    }
+
+    @Test
+    void both_sides_warn_once_although_the_outage_began_for_another_reason() {
+        foundBoth(false);
+        mountForeignDisk();
+        site.probe();
+
+        try (LoggedLines lines = LoggedLines.of("io.kvorum.peer.PeerLog")) {
+            site.boot(3);
+            site.pass(20_000);
+
+            assertThat(lines.all())
+                    .filteredOn(line -> line.startsWith("WARN") && line.contains("belong to different clusters"))
+                    .map(line -> line.substring(0, line.indexOf(" at ")))
+                    .containsExactlyInAnyOrder(
+                            "WARN Node node1", "WARN Node node2", "WARN Node node3", "WARN Node node3");
+        }
+    }
+
     @Test
     void member_that_the_other_cluster_never_had_is_not_its_survivor() {
         foundBoth(false);
@@ -103,6 +163,10 @@ class ForeignDiskSchedulesTest {
         site.boot(3, "cluster.peers");
         site.pass(5_000);
         assertThat(site.list(3).memberIds()).containsExactly("node3");
+
+        site.kill(3);
+        site.damage(3, "cluster.json", FileDamage.DELETED, new Random(1));
+        assertThat(site.refusedBoot(3)).contains("different cluster");
     }
 
     @Test
