@@ -48,7 +48,7 @@ export class Call {
    */
   onDone;
   /**
-   * Is called when an attempt has met an outage.
+   * Is called when an attempt that was sent has met an outage.
    * @type {(() => void) | undefined}
    */
   onFailedAttempt;
@@ -102,15 +102,17 @@ export class Call {
 
   /**
    * Ends the call if this result of one attempt decides it.
-   * @param {object} attempt
+   * @param {{ isSent: boolean }} attempt
    * @param {Result} result
    */
   receive(attempt, result) {
     const { error } = result;
     if (this.isDone) return;
     const isOutage = error instanceof UnavailableError || error instanceof UnknownOutcomeError;
-    // A refused id is replaced at once, and is no sign that the write will fail.
-    if (isOutage && !REFUSED_ID_CODES.includes(error.code)) this.onFailedAttempt?.();
+    // An unreachable node or a refused id is replaced at once, and is no sign that the call fails.
+    if (isOutage && attempt.isSent && !REFUSED_ID_CODES.includes(error.code)) {
+      this.onFailedAttempt?.();
+    }
     if (this.#isDecidedBy(attempt, result)) {
       this.wasServed = !(error instanceof UnknownOutcomeError);
       this.finish(error?.code === 'not_found' ? {} : result);

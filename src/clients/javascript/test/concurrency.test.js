@@ -176,6 +176,15 @@ for (const write of /** @type {const} */ (['put', 'add'])) {
   });
 }
 
+test('calls keep their order past a node that refuses the connection', async (t) => {
+  stopClock(t);
+  const [dead, node] = [await mock(t), await mock(t)];
+  dead.end();
+  const kv = connect(t, [dead, node]);
+  await Promise.all([kv.put('k', 1), kv.put('k', 2), kv.get('k')]);
+  assert.equal(node.items.map(({ op }) => op).join(), 'put,put,get');
+});
+
 test('a write passes a read whose attempt has failed', async (t) => {
   const node = await mock(t, ([{ op }]) => (op === 'get' ? NOT_READY : 'ok'));
   const kv = connect(t, [node]);

@@ -227,6 +227,6 @@ class Attempt:
         self.close()
 
     def _record_failure(self, request: Request, error: KvorumError) -> None:
-        request.record_failure(self, self.endpoint.url, error)
+        request.record_failure(self, self.endpoint.url, error, is_sent=self.is_sent)
         if not request.has_ended():
             self.errors.append(error)

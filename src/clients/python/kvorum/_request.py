@@ -99,13 +99,13 @@ class Request:
                 self.result_text = text
                 self.end(document)
 
-    def record_failure(self, attempt: object, url: str, error: KvorumError) -> None:
+    def record_failure(self, attempt: object, url: str, error: KvorumError, *, is_sent: bool) -> None:
         with self._transport.mutex:
             if self.has_ended():
                 return
             is_temporary = isinstance(error, UnavailableError)
-            is_outage = is_temporary or isinstance(error, UnknownOutcomeError)
-            # A refused id is replaced at once, and is no sign that the write will fail.
+            # An unreachable node or a refused id is replaced at once, and is no sign of an outage.
+            is_outage = is_sent and (is_temporary or isinstance(error, UnknownOutcomeError))
             if is_outage and error.code not in REFUSED_ID_CODES and self.on_failed_attempt:
                 self.on_failed_attempt(self)
             is_final = self.write.failed(attempt, error) if self.write else not is_temporary

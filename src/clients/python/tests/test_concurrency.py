@@ -101,6 +101,16 @@ def test_reads_pass_writes_once_an_attempt_has_failed(mock: Mock) -> None:
     assert node.stored["k"]["value"] == 2
 
 
+def test_calls_keep_their_order_past_a_node_that_refuses_the_connection(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(dead.url, node.url, timeout=LONG) as kv:
+            assert (await asyncio.gather(kv.put("k", 1), kv.put("k", 2), kv.get("k")))[2] == 2
+
+    dead, node = mock(), mock("store")
+    dead.end()
+    asyncio.run(main())
+
+
 def test_a_write_passes_a_read_whose_attempt_has_failed(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:
