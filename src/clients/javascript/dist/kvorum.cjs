@@ -604,7 +604,7 @@ var Call = class {
    */
   onDone;
   /**
-   * Is called when an attempt has met an outage.
+   * Is called when an attempt that was sent has met an outage.
    * @type {(() => void) | undefined}
    */
   onFailedAttempt;
@@ -652,16 +652,23 @@ var Call = class {
     this.#stage = stage;
     this.deadline.setQueue(stage);
   }
+  /** Takes a read out of its pipeline's batch, so that it can be sent apart. */
+  leavePipeline() {
+    this.part = void 0;
+    this.#stage?.remove(this);
+  }
   /**
    * Ends the call if this result of one attempt decides it.
-   * @param {object} attempt
+   * @param {{ isSent: boolean }} attempt
    * @param {Result} result
    */
   receive(attempt, result) {
     const { error } = result;
     if (this.isDone) return;
     const isOutage = error instanceof UnavailableError || error instanceof UnknownOutcomeError;
-    if (isOutage && !REFUSED_ID_CODES.includes(error.code)) this.onFailedAttempt?.();
+    if (isOutage && attempt.isSent && !REFUSED_ID_CODES.includes(error.code)) {
+      this.onFailedAttempt?.();
+    }
     if (this.#isDecidedBy(attempt, result)) {
       this.wasServed = !(error instanceof UnknownOutcomeError);
       this.finish(error?.code === "not_found" ? {} : result);
@@ -1342,6 +1349,10 @@ var Admission = class {
 };
 
 // src/ordering.js
+var MIN_PIPELINE_BACKLOG = 8;
+var MAX_PIPELINE_CALLS = 128;
+var MAX_PIPELINE_BYTES = 64 * 1024;
+var MAX_CONSECUTIVE_WRITES = 4;
 var KeyQueues = class {
   /** @type {Map<string, KeyQueue>} */
   #queues = /* @__PURE__ */ new Map();
@@ -1419,12 +1430,26 @@ var KeyQueue = class {
   /** @param {Call} call */
   remove(call) {
     if (!this.#running.delete(call) && !this.#waiting.delete(call)) return;
+    if (this.#waiting.size >= MIN_PIPELINE_BACKLOG && this.#running.size === 0) {
+      this.#startPipeline();
+    }
     for (const [next, slot] of this.#waiting) {
       if (!this.#hasRoomFor(slot)) break;
       this.#waiting.delete(next);
       this.#start(next, slot);
     }
     if (this.#running.size === 0) this.#onEmpty();
+  }
+  #startPipeline() {
+    const pipeline = selectPipeline(this.#waiting, this.#maxWrites);
+    const isExclusive = pipeline.some(([, { kind }]) => kind === "exclusive");
+    for (const [call, slot] of pipeline) {
+      call.part = pipeline;
+      slot.kind = isExclusive ? "exclusive" : "mixed";
+      slot.isPipelined = true;
+      this.#waiting.delete(call);
+      this.#start(call, slot);
+    }
   }
   /** @param {Slot} slot */
   #hasRoomFor({ kind, placement }) {
@@ -1447,8 +1472,8 @@ var KeyQueue = class {
   }
   /** A write that has ended, and only waits for its window, says nothing about those behind it. */
   #isFailing() {
-    for (const [call, { isFailing }] of this.#running) {
-      if (!call.write) return false;
+    for (const [call, { kind, isFailing }] of this.#running) {
+      if (kind === "read") return false;
       if (isFailing) return !call.isDone || !this.#hasWaitingWrite();
     }
     return false;
@@ -1465,13 +1490,48 @@ var KeyQueue = class {
    */
   #recordFailedAttempt(call, slot) {
     if (!call.write) {
+      releaseFromPipeline(call, slot);
       if (!slot.placement.hasSuccessor) this.remove(call);
     } else if (!slot.isFailing) {
       slot.isFailing = true;
+      if (slot.isPipelined) {
+        for (const [other, itsSlot] of this.#running) releaseFromPipeline(other, itsSlot);
+      }
       for (const [waiter, itsSlot] of this.#waiting) letPass(waiter, itsSlot);
     }
   }
 };
+function releaseFromPipeline(call, slot) {
+  if (call.write || !slot.isPipelined || slot.hasPassed) return;
+  call.leavePipeline();
+  letPass(call, slot);
+}
+function selectPipeline(waiting, maxWrites) {
+  const candidates = [];
+  let length = 0;
+  let bytes = 0;
+  let writes = 0;
+  let consecutiveWrites = 0;
+  let writeLimit = maxWrites;
+  for (const entry of waiting) {
+    const [call, slot] = entry;
+    bytes += call.bytes;
+    if (call.write) writes++;
+    consecutiveWrites = call.write ? consecutiveWrites + 1 : 0;
+    if (slot.kind === "exclusive") writeLimit = 1;
+    if (writes > writeLimit || consecutiveWrites > MAX_CONSECUTIVE_WRITES) break;
+    if (bytes > MAX_PIPELINE_BYTES || candidates.length === MAX_PIPELINE_CALLS) break;
+    if (!mayPipeline(call, slot)) break;
+    candidates.push(entry);
+    if (!call.write && writes > 0) length = candidates.length;
+  }
+  return candidates.slice(0, length);
+}
+function mayPipeline({ part }, { hasPassed, placement }) {
+  const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
+  if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
+  return Boolean(outbox?.sharesRequests);
+}
 function kindOf({ write, operation }, { hasSuccessor }) {
   if (!write) return "read";
   return operation?.plain || hasSuccessor ? "exclusive" : "atomic";
@@ -1609,11 +1669,12 @@ var Attempt = class {
   isUnauthenticated = false;
   /** Whether a node or proxy has rejected the request's size. */
   isTooLarge = false;
+  /** Whether a result has left a write pending. Reads behind it may then have missed it. */
+  hasPendingWrite = false;
   slowUploadTime = 0;
   #cluster;
   #options;
   #exchange;
-  #isWrite;
   #path;
   /**
    * The calls of each item without a result, by the item's number.
@@ -1629,7 +1690,6 @@ var Attempt = class {
     this.#cluster = cluster;
     this.#options = options;
     this.#exchange = new Exchange(cluster, options.endpoint);
-    this.#isWrite = Boolean(first.write);
     this.#path = first.path;
     this.endpoint = options.endpoint;
     this.authorization = options.headers.Authorization;
@@ -1659,7 +1719,8 @@ var Attempt = class {
   #needsProbe() {
     const { isUnresponsive, isSick, respondedAt } = this.endpoint;
     if (isUnresponsive) return true;
-    if (!this.#isWrite || this.#cluster.writeIds.knowsTime) return false;
+    if (this.#cluster.writeIds.knowsTime) return false;
+    if (![...this.#options.calls].some((call) => call.write)) return false;
     return isSick || now() - respondedAt > TIME_PROBE_INTERVAL;
   }
   async #probe() {
@@ -1698,17 +1759,24 @@ var Attempt = class {
     else await this.#receiveLines(calls.length);
     this.#failWithResponse(void 0);
   }
-  /** Identical reads share an item, because a node runs the items of one key in sequence. */
+  /**
+   * Identical reads with no write between them share an item, because a node runs the items of one
+   * key in sequence.
+   */
   #assignItems() {
-    const items = /* @__PURE__ */ new Map();
+    const reads = /* @__PURE__ */ new Map();
     for (const call of this.#options.calls) {
-      const identity = call.write ?? call.operation?.line;
-      const calls = items.get(identity);
-      if (calls) calls.push(call);
-      else items.set(identity, [call]);
+      if (call.write && reads.size > 0) reads.clear();
+      const identical = call.write ? void 0 : reads.get(call.operation?.line);
+      if (identical) {
+        identical.push(call);
+      } else {
+        const calls = [call];
+        this.#unanswered.set(this.#unanswered.size + 1, calls);
+        if (!call.write) reads.set(call.operation?.line, calls);
+      }
     }
-    for (const calls of items.values()) this.#unanswered.set(this.#unanswered.size + 1, calls);
-    return [...items.values()];
+    return [...this.#unanswered.values()];
   }
   /**
    * Buffers hide how long an upload takes. The estimate leaves time for a repeat, unless the
@@ -1771,26 +1839,25 @@ var Attempt = class {
   /** @param {any} document the response's body, if that is JSON */
   #failWithResponse(document) {
     const { status } = this.#exchange;
-    const isWrite = this.#isWrite;
     this.isUnauthenticated = status === 401 && isProblem(document);
     this.isTooLarge = status === 413;
     this.#failUnanswered(
-      () => isProblem(document) ? nodeError(document, { isWrite }) : proxyError(status, { isWrite })
+      (isWrite) => isProblem(document) ? nodeError(document, { isWrite }) : proxyError(status, { isWrite })
     );
   }
   /** @param {Error} error */
   #failWithoutResponse(error) {
     if (error instanceof ConnectionError) this.endpoint.avoid();
     if (!this.isSent && this.#unanswered.size === 0) this.#assignItems();
-    this.#failUnanswered(() => {
-      if (this.#isWrite && this.isSent) return new UnknownOutcomeError(error.message);
+    this.#failUnanswered((isWrite) => {
+      if (isWrite && this.isSent) return new UnknownOutcomeError(error.message);
       return error instanceof RejectedError ? error : new UnavailableError(error.message);
     });
   }
-  /** @param {() => KvorumError} createError */
+  /** @param {(isWrite: boolean) => KvorumError} createError */
   #failUnanswered(createError) {
     for (const calls of this.#unanswered.values()) {
-      for (const call of calls) this.#report(call, { error: createError() });
+      for (const call of calls) this.#report(call, { error: createError(Boolean(call.write)) });
     }
   }
   /**
@@ -1828,7 +1895,7 @@ var Batch = class _Batch {
   };
   /**
    * @param {import('./cluster.js').Cluster} cluster
-   * @param {Call[]} calls only reads, only writes, or one page
+   * @param {Call[]} calls only reads, only writes, a pipeline, or one page
    * @param {{ onServed(): void, releaseConnection(): void }} listener
    */
   constructor(cluster, calls, listener) {
@@ -1918,7 +1985,9 @@ var Batch = class _Batch {
       call.write?.recordNotApplied(attempt);
       return;
     }
+    if (attempt.hasPendingWrite && !call.write) return;
     call.receive(attempt, result);
+    if (!call.isDone && call.write) attempt.hasPendingWrite = true;
     if (this.size === 0) this.#policy.recordSuccess(attempt.endpoint);
   }
   /**
@@ -1959,7 +2028,8 @@ var Batch = class _Batch {
   async #recover(attempt) {
     const errors = [...this.#pending].flatMap((call) => attempt.errors.get(call) ?? []);
     if (attempt.isUnauthenticated && await this.#refreshToken(attempt)) return attempt.endpoint;
-    const isFinal = attempt.isUnauthenticated || attempt.isTooLarge || errors.every(isUnrepeatable);
+    const cannotRepeat = errors.length > 0 && errors.every(isUnrepeatable);
+    const isFinal = attempt.isUnauthenticated || attempt.isTooLarge || cannotRepeat;
     if (!isFinal) return this.#retry(attempt, errors);
     await this.#waitFor({ condition: () => this.#open.size === 0 });
     if (attempt.isTooLarge && attempt.errors.size > 1) await this.#sendInHalves();
@@ -2083,6 +2153,10 @@ var Outbox = class {
     this.#cluster = cluster;
     this.#connections = connections;
   }
+  /** With one connection, applications rely on their calls running one after another. */
+  get sharesRequests() {
+    return this.#connections > 1;
+  }
   /** @param {Call} call */
   add(call) {
     call.moveTo(this);
@@ -2163,7 +2237,7 @@ var Outbox = class {
         call.isQueued = false;
         calls.push(call);
         bytes += call.bytes;
-        if (call.write) writtenKeys.add(key);
+        if (call.write && !call.part) writtenKeys.add(key);
       } else {
         skipped++;
         if (skipped === MAX_SKIPPED_CALLS) break;
@@ -2177,7 +2251,7 @@ var Outbox = class {
    */
   #mayShare(first, other) {
     if (first.part || other.part) return first.part === other.part;
-    if (this.#connections === 1 || first.path || other.path) return false;
+    if (!this.sharesRequests || first.path || other.path) return false;
     return Boolean(first.write) === Boolean(other.write);
   }
   /** @param {Call[]} calls */

@@ -52,11 +52,12 @@ export class Attempt {
   isUnauthenticated = false;
   /** Whether a node or proxy has rejected the request's size. */
   isTooLarge = false;
+  /** Whether a result has left a write pending. Reads behind it may then have missed it. */
+  hasPendingWrite = false;
   slowUploadTime = 0;
   #cluster;
   #options;
   #exchange;
-  #isWrite;
   #path;
   /**
    * The calls of each item without a result, by the item's number.
@@ -73,7 +74,6 @@ export class Attempt {
     this.#cluster = cluster;
     this.#options = options;
     this.#exchange = new Exchange(cluster, options.endpoint);
-    this.#isWrite = Boolean(first.write);
     this.#path = first.path;
     this.endpoint = options.endpoint;
     this.authorization = options.headers.Authorization;
@@ -108,7 +108,8 @@ export class Attempt {
   #needsProbe() {
     const { isUnresponsive, isSick, respondedAt } = this.endpoint;
     if (isUnresponsive) return true;
-    if (!this.#isWrite || this.#cluster.writeIds.knowsTime) return false;
+    if (this.#cluster.writeIds.knowsTime) return false;
+    if (![...this.#options.calls].some((call) => call.write)) return false;
     return isSick || now() - respondedAt > TIME_PROBE_INTERVAL;
   }
 
@@ -156,18 +157,25 @@ export class Attempt {
     this.#failWithResponse(undefined);
   }
 
-  /** Identical reads share an item, because a node runs the items of one key in sequence. */
+  /**
+   * Identical reads with no write between them share an item, because a node runs the items of one
+   * key in sequence.
+   */
   #assignItems() {
     /** @type {Map<unknown, Call[]>} */
-    const items = new Map();
+    const reads = new Map();
     for (const call of this.#options.calls) {
-      const identity = call.write ?? call.operation?.line;
-      const calls = items.get(identity);
-      if (calls) calls.push(call);
-      else items.set(identity, [call]);
+      if (call.write && reads.size > 0) reads.clear();
+      const identical = call.write ? undefined : reads.get(call.operation?.line);
+      if (identical) {
+        identical.push(call);
+      } else {
+        const calls = [call];
+        this.#unanswered.set(this.#unanswered.size + 1, calls);
+        if (!call.write) reads.set(call.operation?.line, calls);
+      }
     }
-    for (const calls of items.values()) this.#unanswered.set(this.#unanswered.size + 1, calls);
-    return [...items.values()];
+    return [...this.#unanswered.values()];
   }
 
   /**
@@ -234,10 +242,9 @@ export class Attempt {
   /** @param {any} document the response's body, if that is JSON */
   #failWithResponse(document) {
     const { status } = this.#exchange;
-    const isWrite = this.#isWrite;
     this.isUnauthenticated = status === 401 && isProblem(document);
     this.isTooLarge = status === 413;
-    this.#failUnanswered(() =>
+    this.#failUnanswered((isWrite) =>
       isProblem(document) ? nodeError(document, { isWrite }) : proxyError(status, { isWrite }),
     );
   }
@@ -247,16 +254,16 @@ export class Attempt {
     if (error instanceof ConnectionError) this.endpoint.avoid();
     // After a failed probe, the calls have no items yet.
     if (!this.isSent && this.#unanswered.size === 0) this.#assignItems();
-    this.#failUnanswered(() => {
-      if (this.#isWrite && this.isSent) return new UnknownOutcomeError(error.message);
+    this.#failUnanswered((isWrite) => {
+      if (isWrite && this.isSent) return new UnknownOutcomeError(error.message);
       return error instanceof RejectedError ? error : new UnavailableError(error.message);
     });
   }
 
-  /** @param {() => KvorumError} createError */
+  /** @param {(isWrite: boolean) => KvorumError} createError */
   #failUnanswered(createError) {
     for (const calls of this.#unanswered.values()) {
-      for (const call of calls) this.#report(call, { error: createError() });
+      for (const call of calls) this.#report(call, { error: createError(Boolean(call.write)) });
     }
   }
 

@@ -34,7 +34,7 @@ export class Batch {
 
   /**
    * @param {import('./cluster.js').Cluster} cluster
-   * @param {Call[]} calls only reads, only writes, or one page
+   * @param {Call[]} calls only reads, only writes, a pipeline, or one page
    * @param {{ onServed(): void, releaseConnection(): void }} listener
    */
   constructor(cluster, calls, listener) {
@@ -136,7 +136,9 @@ export class Batch {
       call.write?.recordNotApplied(attempt);
       return;
     }
+    if (attempt.hasPendingWrite && !call.write) return;
     call.receive(attempt, result);
+    if (!call.isDone && call.write) attempt.hasPendingWrite = true;
     if (this.size === 0) this.#policy.recordSuccess(attempt.endpoint);
   }
 
@@ -182,7 +184,9 @@ export class Batch {
   async #recover(attempt) {
     const errors = [...this.#pending].flatMap((call) => attempt.errors.get(call) ?? []);
     if (attempt.isUnauthenticated && (await this.#refreshToken(attempt))) return attempt.endpoint;
-    const isFinal = attempt.isUnauthenticated || attempt.isTooLarge || errors.every(isUnrepeatable);
+    // A read whose result was discarded is pending without an error.
+    const cannotRepeat = errors.length > 0 && errors.every(isUnrepeatable);
+    const isFinal = attempt.isUnauthenticated || attempt.isTooLarge || cannotRepeat;
     if (!isFinal) return this.#retry(attempt, errors);
 
     await this.#waitFor({ condition: () => this.#open.size === 0 });

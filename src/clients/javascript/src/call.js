@@ -24,7 +24,7 @@ import { REFUSED_ID_CODES, RetryableWrite } from './writes.js';
  * The queue or batch that a call is in.
  * @typedef {object} Stage
  * @property {number} servedAt when a node last served one of its calls
- * @property {(call: Call) => void} remove is told when the call has ended
+ * @property {(call: Call) => void} remove is told when the call has ended or left
  * @property {() => UnavailableError | undefined} [describeFailure]
  */
 
@@ -73,6 +73,7 @@ export class Call {
   constructor(cluster, { operation, path, part }, { timeout, signal }) {
     this.operation = operation;
     this.path = path;
+    /** The part of an explicit batch, or the pipeline, whose request the call shares. */
     this.part = part;
     this.bytes = operation?.bytes ?? 0;
     this.write =
@@ -98,6 +99,12 @@ export class Call {
   moveTo(stage) {
     this.#stage = stage;
     this.deadline.setQueue(stage);
+  }
+
+  /** Takes a read out of its pipeline's batch, so that it can be sent apart. */
+  leavePipeline() {
+    this.part = undefined;
+    this.#stage?.remove(this);
   }
 
   /**

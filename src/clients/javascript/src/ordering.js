@@ -7,10 +7,19 @@
 // 3. A read waits for earlier writes, until one of them has failed an attempt. The read may need
 //    fewer replicas than they do.
 // 4. A write waits for queued reads, until they have ended or failed an attempt.
+// 5. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as
+//    a pipeline: one request, whose items the node runs in order. Rule 1 still applies, so its
+//    writes are all atomic, or there is only one.
 
 import { ChainedProgress } from './deadline.js';
 
 /** @import { Call } from './call.js' */
+
+const MIN_PIPELINE_BACKLOG = 8;
+const MAX_PIPELINE_CALLS = 128;
+const MAX_PIPELINE_BYTES = 64 * 1024;
+/** More writes in a row are faster side by side, where they share a node's rounds. */
+const MAX_CONSECUTIVE_WRITES = 4;
 
 /**
  * @typedef {object} Placement
@@ -57,7 +66,8 @@ export class KeyQueues {
 /**
  * @typedef {object} Slot
  * @property {Placement} placement
- * @property {'read' | 'atomic' | 'exclusive'} kind
+ * @property {'read' | 'atomic' | 'exclusive' | 'mixed'} kind in a pipeline, that of the whole
+ * @property {boolean} [isPipelined]
  * @property {boolean} hasPassed whether it is a read that was sent ahead of failing writes
  * @property {boolean} isFailing whether it is a write that has failed an attempt
  */
@@ -115,12 +125,27 @@ class KeyQueue {
   /** @param {Call} call */
   remove(call) {
     if (!this.#running.delete(call) && !this.#waiting.delete(call)) return;
+    if (this.#waiting.size >= MIN_PIPELINE_BACKLOG && this.#running.size === 0) {
+      this.#startPipeline();
+    }
     for (const [next, slot] of this.#waiting) {
       if (!this.#hasRoomFor(slot)) break;
       this.#waiting.delete(next);
       this.#start(next, slot);
     }
     if (this.#running.size === 0) this.#onEmpty();
+  }
+
+  #startPipeline() {
+    const pipeline = selectPipeline(this.#waiting, this.#maxWrites);
+    const isExclusive = pipeline.some(([, { kind }]) => kind === 'exclusive');
+    for (const [call, slot] of pipeline) {
+      call.part = pipeline;
+      slot.kind = isExclusive ? 'exclusive' : 'mixed';
+      slot.isPipelined = true;
+      this.#waiting.delete(call);
+      this.#start(call, slot);
+    }
   }
 
   /** @param {Slot} slot */
@@ -146,8 +171,8 @@ class KeyQueue {
 
   /** A write that has ended, and only waits for its window, says nothing about those behind it. */
   #isFailing() {
-    for (const [call, { isFailing }] of this.#running) {
-      if (!call.write) return false;
+    for (const [call, { kind, isFailing }] of this.#running) {
+      if (kind === 'read') return false;
       if (isFailing) return !call.isDone || !this.#hasWaitingWrite();
     }
     return false;
@@ -166,12 +191,64 @@ class KeyQueue {
    */
   #recordFailedAttempt(call, slot) {
     if (!call.write) {
+      releaseFromPipeline(call, slot);
       if (!slot.placement.hasSuccessor) this.remove(call);
     } else if (!slot.isFailing) {
       slot.isFailing = true;
+      if (slot.isPipelined) {
+        for (const [other, itsSlot] of this.#running) releaseFromPipeline(other, itsSlot);
+      }
       for (const [waiter, itsSlot] of this.#waiting) letPass(waiter, itsSlot);
     }
   }
+}
+
+/**
+ * Sends a read apart, so that it and the writes do not hold each other up in the next attempt.
+ * @param {Call} call
+ * @param {Slot} slot
+ */
+function releaseFromPipeline(call, slot) {
+  if (call.write || !slot.isPipelined || slot.hasPassed) return;
+  call.leavePipeline();
+  letPass(call, slot);
+}
+
+/**
+ * Returns the first calls up to a read that follows a write, as many as may share a request.
+ * @param {Map<Call, Slot>} waiting
+ * @param {number} maxWrites
+ */
+function selectPipeline(waiting, maxWrites) {
+  const candidates = [];
+  let length = 0;
+  let bytes = 0;
+  let writes = 0;
+  let consecutiveWrites = 0;
+  let writeLimit = maxWrites;
+  for (const entry of waiting) {
+    const [call, slot] = entry;
+    bytes += call.bytes;
+    if (call.write) writes++;
+    consecutiveWrites = call.write ? consecutiveWrites + 1 : 0;
+    if (slot.kind === 'exclusive') writeLimit = 1;
+    if (writes > writeLimit || consecutiveWrites > MAX_CONSECUTIVE_WRITES) break;
+    if (bytes > MAX_PIPELINE_BYTES || candidates.length === MAX_PIPELINE_CALLS) break;
+    if (!mayPipeline(call, slot)) break;
+    candidates.push(entry);
+    if (!call.write && writes > 0) length = candidates.length;
+  }
+  return candidates.slice(0, length);
+}
+
+/**
+ * @param {Call} call
+ * @param {Slot} slot
+ */
+function mayPipeline({ part }, { hasPassed, placement }) {
+  const { outbox, isUrgent, hasPredecessor, hasSuccessor } = placement;
+  if (part || hasPredecessor || hasSuccessor || hasPassed || isUrgent) return false;
+  return Boolean(outbox?.sharesRequests);
 }
 
 /**

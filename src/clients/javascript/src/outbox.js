@@ -6,6 +6,8 @@
 // 4. Reads and writes travel apart, so that a large response cannot leave writes unconfirmed.
 // 5. The number of calls in flight grows while nodes serve them promptly, as in TCP's slow start.
 //    Further calls would only wait at a node, where their windows run out.
+//
+// A pipeline (see ordering.js) is exempt from rules 3 and 4.
 
 import { Batch } from './batch.js';
 import { now, startTimer } from './time.js';
@@ -47,6 +49,11 @@ export class Outbox {
   constructor(cluster, connections) {
     this.#cluster = cluster;
     this.#connections = connections;
+  }
+
+  /** With one connection, applications rely on their calls running one after another. */
+  get sharesRequests() {
+    return this.#connections > 1;
   }
 
   /** @param {Call} call */
@@ -133,7 +140,7 @@ export class Outbox {
     let bytes = 0;
     let skipped = 0;
     for (const call of this.#queue) {
-      // A part of an explicit batch already has a suitable size.
+      // A pipeline or a part of an explicit batch already has a suitable size.
       const fits = first.part || (calls.length < maxCalls && bytes + call.bytes <= MAX_BATCH_BYTES);
       const key = call.operation?.key;
       if (call === first || (fits && this.#mayShare(first, call) && !writtenKeys.has(key))) {
@@ -141,7 +148,7 @@ export class Outbox {
         call.isQueued = false;
         calls.push(call);
         bytes += call.bytes;
-        if (call.write) writtenKeys.add(key);
+        if (call.write && !call.part) writtenKeys.add(key);
       } else {
         skipped++;
         if (skipped === MAX_SKIPPED_CALLS) break;
@@ -156,8 +163,7 @@ export class Outbox {
    */
   #mayShare(first, other) {
     if (first.part || other.part) return first.part === other.part;
-    // With one connection, applications rely on their calls running one after another.
-    if (this.#connections === 1 || first.path || other.path) return false;
+    if (!this.sharesRequests || first.path || other.path) return false;
     return Boolean(first.write) === Boolean(other.write);
   }
 

@@ -185,6 +185,56 @@ test('calls keep their order past a node that refuses the connection', async (t)
   assert.equal(node.items.map(({ op }) => op).join(), 'put,put,get');
 });
 
+/**
+ * Makes five pairs of a write and a read. The first write is sent alone, and the rest is a backlog.
+ * @param {import('kvorum').Kvorum} kv
+ * @param {'put' | 'add'} write
+ */
+function alternate(kv, write) {
+  const pairs = keys(5).map(() => [kv[write]('k', 1), kv.get('k')]);
+  return {
+    writes: Promise.all(pairs.map((pair) => pair[0])),
+    reads: Promise.all(pairs.map((pair) => pair[1])),
+  };
+}
+
+test('a backlog of adds and reads travels in one request, in order', async (t) => {
+  const { kv, serve } = connectByHand(t);
+  const { writes, reads } = alternate(kv, 'add');
+  await serve();
+  assert.equal((await serve()).join(), `get k${',patch k,get k'.repeat(4)}`);
+  await Promise.all([writes, reads]);
+});
+
+test('a pipeline has one put, and repeats the read behind it if its id is replaced', async (t) => {
+  stopClock(t);
+  const node = await mock(t, 'ok', [{ value: 1 }, problem(503, 'clock_skew'), { value: 0 }], 'ok');
+  const { writes, reads } = alternate(connect(t, [node]), 'put');
+  assert.deepEqual(await reads, [1, 1, 1, 1, 1]);
+  await writes;
+  assert.equal(node.items.map(({ op }) => op).join(''), 'putget'.repeat(6));
+});
+
+test('a read that fails leaves its pipeline', async (t) => {
+  stopClock(t);
+  // The put misses its window whenever it waits behind the read.
+  const late = [NOT_READY, problem(503, 'id_too_old'), { value: 0 }];
+  const node = await mock(t, (items) => (items.length === 3 ? late : 'ok'));
+  const { writes, reads } = alternate(connect(t, [node]), 'put');
+  await Promise.all([writes, reads]);
+  assert.equal(node.items.length, 10 + late.length);
+});
+
+test('reads leave a pipeline whose writes fail', async (t) => {
+  const node = await mock(t, 'ok', (items) =>
+    items.map(({ op }) => (op === 'get' ? { value: 1 } : NOT_READY)),
+  );
+  const { writes, reads } = alternate(connect(t, [node]), 'add');
+  await reads;
+  node.script = ['ok'];
+  await writes;
+});
+
 test('a write passes a read whose attempt has failed', async (t) => {
   const node = await mock(t, ([{ op }]) => (op === 'get' ? NOT_READY : 'ok'));
   const kv = connect(t, [node]);

@@ -13,6 +13,8 @@ export class Attempt {
     isUnauthenticated: boolean;
     /** Whether a node or proxy has rejected the request's size. */
     isTooLarge: boolean;
+    /** Whether a result has left a write pending. Reads behind it may then have missed it. */
+    hasPendingWrite: boolean;
     slowUploadTime: number;
     endpoint: Endpoint;
     authorization: string;

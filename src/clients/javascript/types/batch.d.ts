@@ -2,7 +2,7 @@
 export class Batch {
     /**
      * @param {import('./cluster.js').Cluster} cluster
-     * @param {Call[]} calls only reads, only writes, or one page
+     * @param {Call[]} calls only reads, only writes, a pipeline, or one page
      * @param {{ onServed(): void, releaseConnection(): void }} listener
      */
     constructor(cluster: import("./cluster.js").Cluster, calls: Call[], listener: {

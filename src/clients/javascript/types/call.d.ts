@@ -16,7 +16,7 @@
  * The queue or batch that a call is in.
  * @typedef {object} Stage
  * @property {number} servedAt when a node last served one of its calls
- * @property {(call: Call) => void} remove is told when the call has ended
+ * @property {(call: Call) => void} remove is told when the call has ended or left
  * @property {() => UnavailableError | undefined} [describeFailure]
  */
 export const CALL_OPTIONS: string[];
@@ -51,12 +51,13 @@ export class Call {
      */
     onDone: (() => void) | undefined;
     /**
-     * Is called when an attempt has met an outage.
+     * Is called when an attempt that was sent has met an outage.
      * @type {(() => void) | undefined}
      */
     onFailedAttempt: (() => void) | undefined;
     operation: Operation | undefined;
     path: string | undefined;
+    /** The part of an explicit batch, or the pipeline, whose request the call shares. */
     part: object | undefined;
     bytes: number;
     write: RetryableWrite | undefined;
@@ -65,12 +66,16 @@ export class Call {
     get result(): Promise<Result>;
     /** @param {Stage} stage */
     moveTo(stage: Stage): void;
+    /** Takes a read out of its pipeline's batch, so that it can be sent apart. */
+    leavePipeline(): void;
     /**
      * Ends the call if this result of one attempt decides it.
-     * @param {object} attempt
+     * @param {{ isSent: boolean }} attempt
      * @param {Result} result
      */
-    receive(attempt: object, result: Result): void;
+    receive(attempt: {
+        isSent: boolean;
+    }, result: Result): void;
     /**
      * A call that was sent runs on, because its outcome would otherwise be unknown.
      * @param {KvorumError} error
@@ -115,7 +120,7 @@ export type Stage = {
      */
     servedAt: number;
     /**
-     * is told when the call has ended
+     * is told when the call has ended or left
      */
     remove: (call: Call) => void;
     describeFailure?: (() => UnavailableError | undefined) | undefined;

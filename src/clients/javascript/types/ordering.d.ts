@@ -1,4 +1,3 @@
-/** @import { Call } from './call.js' */
 /**
  * @typedef {object} Placement
  * @property {import('./outbox.js').Outbox} [outbox] where the call goes next, unless it is there
@@ -41,7 +40,11 @@ export type Placement = {
 };
 export type Slot = {
     placement: Placement;
-    kind: "read" | "atomic" | "exclusive";
+    /**
+     * in a pipeline, that of the whole
+     */
+    kind: "read" | "atomic" | "exclusive" | "mixed";
+    isPipelined?: boolean | undefined;
     /**
      * whether it is a read that was sent ahead of failing writes
      */

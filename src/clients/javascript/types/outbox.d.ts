@@ -5,6 +5,8 @@ export class Outbox {
      */
     constructor(cluster: import("./cluster.js").Cluster, connections: number);
     servedAt: number;
+    /** With one connection, applications rely on their calls running one after another. */
+    get sharesRequests(): boolean;
     /** @param {Call} call */
     add(call: Call): void;
     /** @param {Call} call */

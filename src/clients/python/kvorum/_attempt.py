@@ -36,6 +36,9 @@ _BATCH_HEADERS = {
 
 
 class Attempt:
+    # Whether a failure has left a write pending. Reads behind it may then have missed it.
+    _has_pending_write = False
+
     def __init__(
         self,
         transport: Transport,
@@ -186,6 +189,9 @@ class Attempt:
         number = document.get("item") or self._line
         request = self._unanswered[number]
         result = request.parse(document)
+        if self._has_pending_write and not request.write:
+            del self._unanswered[number]
+            return
         request.was_run = True
         if not isinstance(result, KvorumError):
             request.record_success(self, result, text)
@@ -230,3 +236,5 @@ class Attempt:
         request.record_failure(self, self.endpoint.url, error, is_sent=self.is_sent)
         if not request.has_ended():
             self.errors.append(error)
+            if request.write:
+                self._has_pending_write = True

@@ -33,7 +33,7 @@ _LOOKAHEAD = 128
 
 @dataclass(eq=False)
 class Submission:
-    """The requests of one caller."""
+    """The requests of one caller, or a pipeline."""
 
     requests: list[Request]
     # The call that the caller runs itself, if any.
@@ -62,9 +62,7 @@ class Batcher:
             limit = min(limit, self._transport.runtime.max_unbatched_calls)
         with self._transport.mutex:
             if self._waiting or len(self._running) >= limit:
-                self._waiting[submission] = None
-                for request in submission.requests:
-                    request.deadline.enter_queue(lambda: self.moved_at)
+                self._enqueue(submission)
             else:
                 submission.own_call = Call(self._transport, submission.requests)
                 self._running.add(submission.own_call)
@@ -76,6 +74,24 @@ class Batcher:
             return
         for request in submission.requests:
             await request.deadline.wait_for(request.changed, request.has_ended)
+
+    def add_pipeline(self, requests: list[Request]) -> None:
+        """The caller holds the mutex. wait_for_pipeline() must follow for each request."""
+        self._enqueue(Submission(requests))
+
+    async def wait_for_pipeline(self, request: Request) -> None:
+        """Returns when the request has ended, or has left its pipeline."""
+        if not self._transport.is_stopped and self._ensure_sender():
+            await request.deadline.wait_for(
+                request.changed, lambda: request.has_ended() or not request.pipeline
+            )
+        if request.pipeline:
+            request.give_up()
+
+    def _enqueue(self, submission: Submission) -> None:
+        self._waiting[submission] = None
+        for request in submission.requests:
+            request.deadline.enter_queue(lambda: self.moved_at)
 
     def withdraw(self, submission: Submission) -> None:
         """If this is interrupted, calling it again completes it."""

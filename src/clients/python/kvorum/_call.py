@@ -178,7 +178,11 @@ class Call:
             return None
         self._transport.suspect(current, probe_interval=_PROBE_INTERVAL)
         requests = self._retryable()
-        if not requests:
+        # A pipeline's reads must not go ahead without a write that cannot be repeated.
+        would_reorder = any(
+            each.pipeline and not each.has_ended() and not each.can_send() for each in self.requests
+        )
+        if not requests or would_reorder:
             self.is_stalled = current.is_unresponsive
             return None
 

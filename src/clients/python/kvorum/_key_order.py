@@ -4,8 +4,12 @@
 2. A read waits for earlier writes, until one of them has failed an attempt. The read may need fewer
    replicas than they do.
 3. Likewise, no write waits for a read that has failed an attempt.
+4. Alternating reads and writes would thus take a round trip each. A backlog of them is sent as a
+   pipeline: one batch, whose items the node runs in order. Rule 1 still applies, so its writes are
+   all atomic, or there is only one.
 """
 
+import itertools
 import math
 from collections import OrderedDict
 from collections.abc import Callable
@@ -15,12 +19,20 @@ from ._deadline import Deadline
 from ._request import Request
 from ._time import now
 
+_MIN_PIPELINE_BACKLOG = 8
+_MAX_PIPELINE_ITEMS = 128
+_MAX_PIPELINE_BYTES = 64 << 10
+# More writes in a row are faster side by side, where they share a node's rounds.
+_MAX_CONSECUTIVE_WRITES = 4
+
 
 class _Kind(Enum):
     READ = auto()
     # Conditional writes, adds and takes cannot undo each other, and run side by side.
     ATOMIC_WRITE = auto()
     PLAIN_WRITE = auto()
+    # A pipeline of reads and atomic writes.
+    MIXED = auto()
 
 
 class _Queue:
@@ -57,6 +69,38 @@ class _Queue:
             self.run(request, is_progress=not request.has_turn)
             del self.waiting[request]
 
+    def start_pipeline(self, send: Callable[[list[Request]], None]) -> None:
+        if self.running or len(self.waiting) < _MIN_PIPELINE_BACKLOG:
+            return
+        if pipeline := self._select_pipeline():
+            kinds = {self.waiting.pop(request) for request in pipeline}
+            self.running_kind = _Kind.PLAIN_WRITE if _Kind.PLAIN_WRITE in kinds else _Kind.MIXED
+            for request in pipeline:
+                request.pipeline = pipeline
+                self.run(request)
+            send(pipeline)
+
+    def _select_pipeline(self) -> list[Request]:
+        """The first requests up to a read that follows a write, as many as may share a batch."""
+        length = size = writes = consecutive_writes = 0
+        write_limit = self.max_writes
+        for count, (request, kind) in enumerate(self.waiting.items(), start=1):
+            write = request.write
+            size += request.size
+            writes += bool(write)
+            consecutive_writes = consecutive_writes + 1 if write else 0
+            if kind is _Kind.PLAIN_WRITE:
+                write_limit = 1
+            if writes > write_limit or consecutive_writes > _MAX_CONSECUTIVE_WRITES:
+                break
+            if size > _MAX_PIPELINE_BYTES or count > _MAX_PIPELINE_ITEMS:
+                break
+            if not request.may_pipeline or request.has_turn or (write and write.delay()):
+                break
+            if writes and not write:
+                length = count
+        return list(itertools.islice(self.waiting, length))
+
     def _has_room_for(self, kind: _Kind) -> bool:
         if kind is not self.running_kind or kind is _Kind.PLAIN_WRITE:
             return False
@@ -64,9 +108,12 @@ class _Queue:
 
 
 class KeyOrder:
-    def __init__(self, *, max_writes: int) -> None:
+    def __init__(
+        self, *, max_writes: int, send_pipeline: Callable[[list[Request]], None] | None
+    ) -> None:
         """`max_writes` is how many writes of one key may run at once."""
         self._max_writes = max_writes
+        self._send_pipeline = send_pipeline
         self._queues: dict[str, _Queue] = {}
         # The reads of keys without a queue. Most meet no write, and so are spared its cost.
         self._lone_reads: dict[str, dict[Request, None]] = {}
@@ -98,6 +145,7 @@ class KeyOrder:
         if is_urgent and queue.running_kind is not _Kind.PLAIN_WRITE:
             queue.run(request)
             return
+        request.may_pipeline = not is_urgent
         queue.waiting[request] = kind
         queue.advance()
         if queue.failing_writes and kind is _Kind.READ:
@@ -112,6 +160,7 @@ class KeyOrder:
         # It holds no connection yet, so it must not take the place of another write.
         queue.max_writes += 1
         self.join(request, is_urgent=False)
+        request.may_pipeline = False
 
     def leave(self, request: Request) -> None:
         """If this is interrupted, calling it again completes it."""
@@ -124,7 +173,10 @@ class KeyOrder:
                 queue.served_at = now()
             queue.waiting.pop(request, None)
             queue.failing_writes.discard(request)
-            queue.advance()
+            if queue.waiting:
+                if self._send_pipeline:
+                    queue.start_pipeline(self._send_pipeline)
+                queue.advance()
             if not queue.running:
                 del self._queues[request.key]
 
@@ -137,14 +189,27 @@ class KeyOrder:
 
     def _record_failed_attempt(self, request: Request) -> None:
         if not request.write:
+            _release_from_pipeline(request)
             self.leave(request)
             return
         queue = self._queues[request.key]
+        for read in [each for each in request.pipeline or () if not each.write]:
+            _release_from_pipeline(read)
+            if read in queue.running:
+                queue.running[read] = False
         if not queue.failing_writes:
             for waiter in queue.waiting:
                 if not waiter.write:
                     _give_turn(waiter)
         queue.failing_writes.add(request)
+
+
+def _release_from_pipeline(read: Request) -> None:
+    """Its caller sends it apart, so that it and the writes do not hold each other up again."""
+    if read.pipeline:
+        read.pipeline.remove(read)
+        read.pipeline = None
+        read.changed.notify_all()
 
 
 def _give_turn(request: Request) -> None:

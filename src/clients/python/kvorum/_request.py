@@ -27,6 +27,10 @@ from ._writes import REFUSED_ID_CODES, Write, packed
 class Request:
     """An operation on a key, or else a GET of the page of a list at `path`."""
 
+    may_pipeline = False
+    # The requests of its key with which it is sent, in order. Their Call shares this list.
+    pipeline: "list[Request] | None" = None
+
     def __init__(
         self,
         transport: Transport,
@@ -99,7 +103,9 @@ class Request:
                 self.result_text = text
                 self.end(document)
 
-    def record_failure(self, attempt: object, url: str, error: KvorumError, *, is_sent: bool) -> None:
+    def record_failure(
+        self, attempt: object, url: str, error: KvorumError, *, is_sent: bool
+    ) -> None:
         with self._transport.mutex:
             if self.has_ended():
                 return

@@ -45,6 +45,8 @@ class Runtime(Protocol):
     network: Network
     # How many calls may be in flight before further ones are collected into batches.
     max_unbatched_calls: int
+    # Whether a key's backlog is sent in pipelines. That of threads cannot outgrow their number.
+    uses_pipelines: bool
 
     def event(self) -> Event: ...
 

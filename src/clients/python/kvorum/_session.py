@@ -43,10 +43,14 @@ class Session:
         self.lock_use = RecentKeys(self.transport, LockUse)
         self.spare_renewer = SpareRenewer(self.transport)
         self._admission = Admission(settings.connections + settings.wait_queue)
-        # A busy counter leaves a connection to the other keys.
-        self._key_order = KeyOrder(max_writes=max(settings.connections, _DEFAULT_CONNECTIONS) - 1)
         self._batcher = Batcher(self.transport, max_calls=settings.connections)
         self._urgent_batcher = Batcher(self.transport, max_calls=_MAX_URGENT_CALLS)
+        uses_pipelines = runtime.uses_pipelines and settings.connections > 1
+        self._key_order = KeyOrder(
+            # A busy counter leaves a connection to the other keys.
+            max_writes=max(settings.connections, _DEFAULT_CONNECTIONS) - 1,
+            send_pipeline=self._batcher.add_pipeline if uses_pipelines else None,
+        )
         self._in_flight: set[Ticket] = set()
         self._call_ended = Condition(runtime)
         self._is_closed = False
@@ -138,6 +142,8 @@ class Session:
                     ready, unsent = unsent, []
                 else:
                     ready, unsent = await self._wait_for_turns(unsent)
+                    if requests[0].pipeline:
+                        await batcher.wait_for_pipeline(requests[0])
                 for request in ready:
                     if request.write and (delay := request.write.delay()):
                         await self.runtime.sleep(min(delay, request.deadline.remaining()))

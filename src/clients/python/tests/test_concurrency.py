@@ -111,6 +111,79 @@ def test_calls_keep_their_order_past_a_node_that_refuses_the_connection(mock: Mo
     asyncio.run(main())
 
 
+def alternate(kv: AsyncKvorum, write: str) -> list["asyncio.Task[Any]"]:
+    """Five pairs of a write and a read. The first write goes alone, and the rest is a backlog."""
+    pairs = [(getattr(kv, write)("k", number), kv.get("k")) for number in range(1, 6)]
+    return [asyncio.create_task(call) for pair in pairs for call in pair]
+
+
+def test_a_backlog_of_adds_and_reads_travels_in_one_batch_in_order(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(*alternate(kv, "add"))
+
+    node = mock()
+    asyncio.run(main())
+    batches = [[item["op"] for item in items] for _, items in node.batches]
+    assert ["get"] + ["patch", "get"] * 4 in batches
+
+
+def test_a_pipeline_has_one_put_and_repeats_the_read_if_its_id_is_replaced(mock: Mock) -> None:
+    def refuse_id() -> object:
+        if len(node.batches[-1][1]) < 3:
+            return "store"
+        return [{"value": 1}, problem(503, "clock_skew"), {"value": 1}]
+
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            assert (await asyncio.gather(*alternate(kv, "put")))[1::2] == [1, 2, 3, 4, 5]
+
+    node = mock(refuse_id)
+    asyncio.run(main())
+    assert max(len(items) for _, items in node.batches) == 3
+
+
+def test_a_read_that_fails_leaves_its_pipeline(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            await asyncio.gather(*alternate(kv, "put"))
+
+    # The put misses its window whenever it waits behind the read.
+    late = [problem(503, "not_ready"), problem(503, "id_too_old"), {"value": 0}]
+    node: MockNode = mock(lambda: late if len(node.batches[-1][1]) == 3 else "ok")
+    asyncio.run(main())
+
+
+def test_reads_leave_a_pipeline_whose_writes_fail(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG) as kv:
+            calls = alternate(kv, "add")
+            await asyncio.gather(*calls[1::2])
+            node.script = ["ok"]
+            await asyncio.gather(*calls)
+
+    node = mock("ok", "store")
+    node.refuses = "patch"
+    asyncio.run(main())
+
+
+def test_a_pipeline_is_not_hedged_without_its_writes(mock: Mock) -> None:
+    async def main() -> None:
+        async with AsyncKvorum(node.url, timeout=LONG, retry_writes=False) as kv:
+            calls = alternate(kv, "add")
+            await asyncio.to_thread(until, lambda: len(node.batches) >= 2)
+            # The hedge of a later call shows that the pipeline has had its time.
+            other = asyncio.create_task(kv.get("other"))
+            await asyncio.to_thread(until, lambda: len(node.batches) >= 4)
+            answered.set()
+            await asyncio.gather(other, *calls)
+
+    answered = threading.Event()
+    node = mock("ok", lambda: answered.wait() and "ok")
+    asyncio.run(main())
+    assert [item["key"] for item in node.items].count("k") == 10
+
+
 def test_a_write_passes_a_read_whose_attempt_has_failed(mock: Mock) -> None:
     async def main() -> None:
         async with AsyncKvorum(node.url, timeout=LONG) as kv:

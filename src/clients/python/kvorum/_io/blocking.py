@@ -48,6 +48,7 @@ class _Event:
 class BlockingRuntime:
     # Handing a call to another thread costs about as much as a request.
     max_unbatched_calls = 4
+    uses_pipelines = False
 
     def __init__(self, settings: Settings) -> None:
         self.network: Network = SocketNetwork(settings)

@@ -221,6 +221,7 @@ class _Network(Pool[_Connection]):
 
 class AsyncioRuntime:
     max_unbatched_calls = 1
+    uses_pipelines = True
 
     def __init__(self, settings: Settings) -> None:
         self.loop = asyncio.get_running_loop()
