@@ -83,7 +83,7 @@ public final class ForwardCodec {
         json.putMember("key", request.key());
         if (request.isDelete()) {
             json.putMember(DELETE, true);
-        } else if (request.value() != null) {
+        } else if (request.kind().hasValue()) {
             ValueJson.putInRequest(json, request.value(), request.value().contentType());
         }
         if (!request.attributes().isEmpty()) {
@@ -113,10 +113,13 @@ public final class ForwardCodec {
         Operation operation = delete ? Operation.DELETE : saysValue(fields) ? Operation.PUT : Operation.PATCH;
         RequestOptions options = RequestOptions.read(operation, key, OPTIONS, field -> fields.get(field.name()));
         if (operation == Operation.PATCH) {
-            return WriteRequest.ofPatch(key, options, deadlineNanos, true);
+            return WriteRequest.patch(key, options, deadlineNanos).asForwarded();
         }
         Value value = delete ? nothing(fields) : rules.value(fields);
-        return new WriteRequest(key, value, attributes(fields, value), options, deadlineNanos, true);
+        Attributes attributes = attributes(fields, value);
+        return WriteRequest.of(operation, key, value, options, deadlineNanos)
+                .withAttributes(attributes)
+                .asForwarded();
     }
 
     private static boolean saysValue(JsonFields fields) {

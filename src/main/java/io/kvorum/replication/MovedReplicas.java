@@ -79,7 +79,7 @@ final class MovedReplicas {
 
     /** Whether a Paxos round may complete the write; see {@link WriteCoordination#leftToPaxos}. */
     boolean isLeftToPaxos() {
-        return reserved && request.repeated() == null;
+        return reserved && !request.isRewrite();
     }
 
     private void stored(String node, Throwable failure) {

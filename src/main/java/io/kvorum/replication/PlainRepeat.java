@@ -126,7 +126,7 @@ final class PlainRepeat {
     static boolean isReplacedBy(WriteRequest request, Sibling stored) {
         Window timestamps = request.timestamps();
         return timestamps.isExact()
-                && request.repeated() == null
+                && !request.isRewrite()
                 && !(stored.timestamp().equals(timestamps.from()) && Objects.equals(stored.value(), request.value()));
     }
 

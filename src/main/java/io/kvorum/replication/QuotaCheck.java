@@ -52,7 +52,11 @@ final class QuotaCheck {
             // No read can rule out that an earlier attempt was applied.
             return true;
         }
-        return request.value() == null ? !request.isAdd() : isEviction(request);
+        return switch (request.kind()) {
+            case DELETE, TAKE, CHANGE_EXPIRY -> true;
+            case PUT, REWRITE -> isEviction(request);
+            case ADD -> false;
+        };
     }
 
     private boolean isTooOldForReceipt(Attempt attempt) {

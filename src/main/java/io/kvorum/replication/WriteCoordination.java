@@ -81,7 +81,7 @@ final class WriteCoordination {
      * otherwise null. Paxos never completes a TTL change, because that would restore the value that the change read.
      */
     Sibling leftToPaxos() {
-        return reserved && request.repeated() == null
+        return reserved && !request.isRewrite()
                 ? minted.record().versioned().last()
                 : null;
     }

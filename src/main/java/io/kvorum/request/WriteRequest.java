@@ -1,6 +1,7 @@
 package io.kvorum.request;
 
 import io.kvorum.failure.FailureCode;
+import io.kvorum.failure.Invariant;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.quorum.QuorumLevel;
 import io.kvorum.version.Attributes;
@@ -14,98 +15,151 @@ import io.kvorum.version.Versioned;
 import io.kvorum.version.Window;
 
 /**
- * A client's put, delete, expiry change or {@link #isAdd add}. An add has no value. An expiry change has an {@link #expiry} but no value,
- * until it {@link #repeating repeats} the stored one.
+ * A client's request to change one key. Create one with {@link #put}, {@link #delete} or {@link #patch}.
  *
+ * @param kind the operation to perform
  * @param key 1..1024 bytes of UTF-8
- * @param value the value to store; null for a delete, an add or an expiry change
+ * @param value the value to store if the kind {@link Kind#hasValue has one}, otherwise null
  * @param attributes the metadata stored with the value, except for its expiry
- * @param repeated the write whose value is rewritten with a new expiry; null for any other request
- * @param deadlineNanos on this node's monotonic clock
- * @param forwarded whether another node forwarded it, in which case it is never forwarded again
- * @param abandonment checked just before the write gets its timestamp
+ * @param rewrittenDot the version whose value a {@link Kind#REWRITE} stores again; null for all other kinds
+ * @param options the quorum, conditions, expiry and other options that the client sent
+ * @param deadlineNanos when the request times out, on this node's monotonic clock
+ * @param forwarded whether another node forwarded the request, in which case it is never forwarded again
+ * @param abandonment tells whether the caller has given up; it is checked just before the write gets its timestamp
+ * @param waits records what the request spends its time waiting for
  */
 public record WriteRequest(
+        Kind kind,
         String key,
         Value value,
         Attributes attributes,
-        Dot repeated,
+        Dot rewrittenDot,
         RequestOptions options,
         long deadlineNanos,
         boolean forwarded,
         Abandonment abandonment,
         Waits waits) {
-    /** @throws KvorumException INVALID_REQUEST when two options contradict each other */
+    /** What a write does. This is finer than the API's {@link Operation}, whose DELETE and PATCH each cover two kinds. */
+    public enum Kind {
+        /** Stores a value. */
+        PUT,
+        /** Deletes the key's value. */
+        DELETE,
+        /** Deletes the key's value and returns it. */
+        TAKE,
+        /** Adds to a counter. The request's expiry applies only if it creates the key. */
+        ADD,
+        /** Changes the expiry of whatever value the key has. */
+        CHANGE_EXPIRY,
+        /** The second step of an expiry change without Paxos: stores the value that the coordinator read, with the new expiry. */
+        REWRITE;
+
+        /** Whether a request of this kind carries the value to store. */
+        public boolean hasValue() {
+            return this == PUT || this == REWRITE;
+        }
+    }
+
+    /**
+     * Validates the client's options, and checks that the other components match the kind.
+     *
+     * @throws KvorumException INVALID_REQUEST if the options are contradictory or incomplete
+     */
     public WriteRequest {
-        if (options.get(RequestFields.TTL) != null && options.get(RequestFields.EXPIRES) != null) {
+        validateOptions(kind, options);
+        Invariant.check(kind.hasValue() == (value != null), "a value if and only if PUT or REWRITE", kind);
+        Invariant.check((kind == Kind.REWRITE) == (rewrittenDot != null), "a dot if and only if REWRITE", kind);
+        Invariant.check((kind == Kind.ADD) == options.says(RequestFields.ADD), "\"add\" if and only if ADD", kind);
+        Invariant.check((kind == Kind.TAKE) == options.has(RequestFields.TAKE), "\"take\" if and only if TAKE", kind);
+        if (kind == Kind.DELETE || kind == Kind.TAKE) {
+            Invariant.check(expiryIn(options) == null, "a delete without an expiry", options);
+        }
+    }
+
+    private static void validateOptions(Kind kind, RequestOptions options) {
+        if (options.says(RequestFields.TTL) && options.says(RequestFields.EXPIRES)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, "\"ttl\" and \"expires\" are mutually exclusive; send only one");
         }
-        // Refuses fields of an attempt that contradict each other.
+        // Attempt and Addition validate their own fields when they are built.
         Attempt.of(options);
-        if (options.get(RequestFields.ADD) != null) {
-            // Refuses bounds that contradict each other.
+        if (options.says(RequestFields.ADD)) {
             Addition.of(options);
-        } else if (options.get(RequestFields.MIN) != null || options.get(RequestFields.MAX) != null) {
+        } else if (options.says(RequestFields.MIN) || options.says(RequestFields.MAX)) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST, "\"min\" and \"max\" require \"add\", for example add=1");
         }
-    }
-
-    /** Creates a write whose attributes are derived from its value. */
-    public WriteRequest(String key, Value value, RequestOptions options, long deadlineNanos, boolean forwarded) {
-        this(key, value, value == null ? Attributes.NONE : Attributes.of(value), options, deadlineNanos, forwarded);
-    }
-
-    /** Creates a write with explicit attributes. */
-    public WriteRequest(
-            String key,
-            Value value,
-            Attributes attributes,
-            RequestOptions options,
-            long deadlineNanos,
-            boolean forwarded) {
-        this(key, value, attributes, null, options, deadlineNanos, forwarded, Abandonment.NEVER, Waits.NONE);
-    }
-
-    /**
-     * Creates the request for a client's operation.
-     *
-     * @param operation a write operation
-     * @param value null unless the operation is a put
-     * @throws KvorumException INVALID_REQUEST if the options are contradictory or incomplete
-     */
-    public static WriteRequest of(
-            Operation operation, String key, Value value, RequestOptions options, long deadlineNanos) {
-        return operation == Operation.PATCH
-                ? ofPatch(key, options, deadlineNanos, false)
-                : new WriteRequest(key, value, options, deadlineNanos, false);
-    }
-
-    /**
-     * Creates an expiry change or an add.
-     *
-     * @throws KvorumException INVALID_REQUEST if the options specify neither
-     */
-    public static WriteRequest ofPatch(String key, RequestOptions options, long deadlineNanos, boolean forwarded) {
-        WriteRequest change = new WriteRequest(key, null, options, deadlineNanos, forwarded);
-        if (change.expiry() == null && !change.isAdd()) {
+        if (kind == Kind.CHANGE_EXPIRY && expiryIn(options) == null) {
             throw new KvorumException(
                     FailureCode.INVALID_REQUEST,
                     "A PATCH needs \"ttl\" or \"add\": for example, ttl=10m sets the TTL, ttl=none removes it, and add=1 increments"
                             + " the value");
         }
-        return change;
+    }
+
+    /**
+     * Creates the request for a write operation of the API.
+     *
+     * @param value the value of a put; the other operations have none
+     */
+    public static WriteRequest of(
+            Operation operation, String key, Value value, RequestOptions options, long deadlineNanos) {
+        return switch (operation) {
+            case PUT -> put(key, value, options, deadlineNanos);
+            case DELETE -> delete(key, options, deadlineNanos);
+            case PATCH -> patch(key, options, deadlineNanos);
+            case GET, LIST, WATCH -> throw new IllegalArgumentException("Expected a write operation, got " + operation);
+        };
+    }
+
+    /** Creates a {@link Kind#PUT} whose attributes are derived from its value. */
+    public static WriteRequest put(String key, Value value, RequestOptions options, long deadlineNanos) {
+        return create(Kind.PUT, key, value, options, deadlineNanos);
+    }
+
+    /** Creates a {@link Kind#TAKE} if the options have {@code take=true}, and otherwise a {@link Kind#DELETE}. */
+    public static WriteRequest delete(String key, RequestOptions options, long deadlineNanos) {
+        Kind kind = options.has(RequestFields.TAKE) ? Kind.TAKE : Kind.DELETE;
+        return create(kind, key, null, options, deadlineNanos);
+    }
+
+    /** Creates an {@link Kind#ADD} if the options have {@code add}, and otherwise a {@link Kind#CHANGE_EXPIRY}. */
+    public static WriteRequest patch(String key, RequestOptions options, long deadlineNanos) {
+        Kind kind = options.says(RequestFields.ADD) ? Kind.ADD : Kind.CHANGE_EXPIRY;
+        return create(kind, key, null, options, deadlineNanos);
+    }
+
+    private static WriteRequest create(Kind kind, String key, Value value, RequestOptions options, long deadlineNanos) {
+        Attributes attributes = value == null ? Attributes.NONE : Attributes.of(value);
+        return new WriteRequest(
+                kind, key, value, attributes, null, options, deadlineNanos, false, Abandonment.NEVER, Waits.NONE);
+    }
+
+    /** A copy that is marked as forwarded by another node. */
+    public WriteRequest asForwarded() {
+        return new WriteRequest(
+                kind, key, value, attributes, rewrittenDot, options, deadlineNanos, true, abandonment, waits);
+    }
+
+    public WriteRequest withAttributes(Attributes newAttributes) {
+        return new WriteRequest(
+                kind, key, value, newAttributes, rewrittenDot, options, deadlineNanos, forwarded, abandonment, waits);
+    }
+
+    public WriteRequest withOptions(RequestOptions newOptions) {
+        return new WriteRequest(
+                kind, key, value, attributes, rewrittenDot, newOptions, deadlineNanos, forwarded, abandonment, waits);
     }
 
     /** A copy that is rejected once its caller has given up. */
-    public WriteRequest unless(Abandonment abandoned) {
-        return ofCaller(abandoned, waits);
+    public WriteRequest unless(Abandonment newAbandonment) {
+        return ofCaller(newAbandonment, waits);
     }
 
     /** A copy that is rejected once its caller has given up, and whose waits are timed. */
-    public WriteRequest ofCaller(Abandonment abandoned, Waits timed) {
-        return new WriteRequest(key, value, attributes, repeated, options, deadlineNanos, forwarded, abandoned, timed);
+    public WriteRequest ofCaller(Abandonment newAbandonment, Waits newWaits) {
+        return new WriteRequest(
+                kind, key, value, attributes, rewrittenDot, options, deadlineNanos, forwarded, newAbandonment, newWaits);
     }
 
     /** The context that the client sent, or null. */
@@ -127,29 +181,29 @@ public record WriteRequest(
         return options.has(RequestFields.FIRST) ? window : Window.exactly(window.from());
     }
 
-    public WriteRequest withOptions(RequestOptions others) {
-        return new WriteRequest(key, value, attributes, repeated, others, deadlineNanos, forwarded, abandonment, waits);
-    }
-
-    /** Acks needed, or null for the configured W. */
+    /** The number of acks required, or null for the configured W. */
     public QuorumLevel w() {
         return options.get(RequestFields.W);
     }
 
     /** The requested expiry, or null. With null, the value never expires unless the write {@link #keepsExpiry keeps the expiry}. */
     public Expiry expiry() {
-        if (keepsExpiry()) {
-            return null;
-        }
+        return expiryIn(options);
+    }
+
+    private static Expiry expiryIn(RequestOptions options) {
         Expiry ttl = options.get(RequestFields.TTL);
-        return ttl != null ? ttl : options.get(RequestFields.EXPIRES);
+        if (ttl == null) {
+            return options.get(RequestFields.EXPIRES);
+        }
+        return Expiry.KEEP.equals(ttl) ? null : ttl;
     }
 
     /** The level that all members must have reached before this may be written. */
     public Level level() {
-        Level said = keepsExpiry() ? Level.PROMISE_FLOOR : options.level();
-        Level stored = attributes.level();
-        return stored.compareTo(said) > 0 ? stored : said;
+        Level forOptions = keepsExpiry() ? Level.PROMISE_FLOOR : options.level();
+        Level forAttributes = attributes.level();
+        return forAttributes.compareTo(forOptions) > 0 ? forAttributes : forOptions;
     }
 
     /** Whether the write has an If-Match or If-None-Match condition. */
@@ -161,14 +215,30 @@ public record WriteRequest(
         return options.get(RequestFields.IF_MATCH) != null || options.get(RequestFields.IF_NONE_MATCH) != null;
     }
 
-    /** Whether the request adds to a counter. Its {@link #expiry} applies only if it creates the key. */
     public boolean isAdd() {
-        return options.get(RequestFields.ADD) != null;
+        return kind == Kind.ADD;
     }
 
-    /** Whether the request deletes the key's value and returns it. */
     public boolean isTake() {
-        return options.has(RequestFields.TAKE);
+        return kind == Kind.TAKE;
+    }
+
+    public boolean changesExpiry() {
+        return kind == Kind.CHANGE_EXPIRY;
+    }
+
+    public boolean isRewrite() {
+        return kind == Kind.REWRITE;
+    }
+
+    /** Whether the request deletes the key's value, as a take does too. */
+    public boolean isDelete() {
+        return kind == Kind.DELETE || kind == Kind.TAKE;
+    }
+
+    /** Whether the request is a delete without a context, which removes whatever the key holds. */
+    public boolean isBlindDelete() {
+        return isDelete() && context() == null;
     }
 
     /** Whether the request has {@code ttl=keep}. */
@@ -181,12 +251,12 @@ public record WriteRequest(
         return needsPaxos(options) || (options.says(RequestFields.ID) && !options.says(RequestFields.WINDOW));
     }
 
-    /** Whether these options need a round even without an id. The answer to such a request reveals stored data. */
+    /** Whether these options need a round even without an id. The response to such a request reveals stored data. */
     public static boolean needsPaxos(RequestOptions options) {
         return isConditional(options) || isAddOrTake(options);
     }
 
-    /** Whether the answer to a write with these options has the value in it. */
+    /** Whether the response to a write with these options includes the value. */
     public static boolean returnsValue(RequestOptions options) {
         return options.has(RequestFields.RETURN_BODY) || isAddOrTake(options);
     }
@@ -195,85 +265,78 @@ public record WriteRequest(
         return options.get(RequestFields.ADD) != null || options.has(RequestFields.TAKE);
     }
 
-    /** Whether the written value or the answer depends on the key's current value. */
+    /** Whether the written value or the response depends on the key's current value. */
     public boolean dependsOnValue() {
-        return changesExpiry() || keepsExpiry() || isAdd() || isTake();
-    }
-
-    /** Whether the request writes anything, given the key's current value or null. Does not apply to adds. */
-    public boolean changes(Sibling valueOrNull) {
-        return holdsFor(valueOrNull) && (valueOrNull != null || !(changesExpiry() || isTake()));
-    }
-
-    /** Whether its conditions hold for the key's value, which is null when there is none. */
-    public boolean holdsFor(Sibling valueOrNull) {
-        ETags match = options.get(RequestFields.IF_MATCH);
-        ETags noneMatch = options.get(RequestFields.IF_NONE_MATCH);
-        return (match == null || match.names(valueOrNull)) && (noneMatch == null || !noneMatch.names(valueOrNull));
-    }
-
-    public boolean isDelete() {
-        return value == null && expiry() == null && !isAdd();
-    }
-
-    /** Whether the request is a delete without a context, which removes whatever the key holds. */
-    public boolean isBlindDelete() {
-        return isDelete() && context() == null;
-    }
-
-    /** Whether the request changes only the expiry, whatever the value is. */
-    public boolean changesExpiry() {
-        return value == null && expiry() != null && !isAdd();
+        return switch (kind) {
+            case TAKE, ADD, CHANGE_EXPIRY -> true;
+            case PUT -> keepsExpiry();
+            case DELETE, REWRITE -> false;
+        };
     }
 
     /**
-     * Turns a request that {@link #changesExpiry} into a rewrite of the given value.
+     * Whether the request writes anything. For an add, the caller must also check {@link Addition#sum}.
      *
-     * @param seen the key's state, which contains that value
+     * @param current the key's value, or null if it has none
      */
-    public WriteRequest repeating(Sibling sibling, Versioned seen) {
+    public boolean changes(Sibling current) {
+        return switch (kind) {
+            case TAKE, CHANGE_EXPIRY -> current != null && holdsFor(current);
+            case PUT, DELETE, ADD, REWRITE -> holdsFor(current);
+        };
+    }
+
+    /**
+     * Whether the If-Match and If-None-Match conditions hold.
+     *
+     * @param current the key's value, or null if it has none
+     */
+    public boolean holdsFor(Sibling current) {
+        ETags match = options.get(RequestFields.IF_MATCH);
+        ETags noneMatch = options.get(RequestFields.IF_NONE_MATCH);
+        return (match == null || match.names(current)) && (noneMatch == null || !noneMatch.names(current));
+    }
+
+    /**
+     * Turns a {@link Kind#CHANGE_EXPIRY} into a {@link Kind#REWRITE} of the key's current value.
+     *
+     * @param state the key's state, which contains that value
+     */
+    public WriteRequest repeating(Sibling current, Versioned state) {
+        Invariant.check(kind == Kind.CHANGE_EXPIRY, "an expiry change", kind);
         return new WriteRequest(
+                Kind.REWRITE,
                 key,
-                sibling.value(),
-                sibling.attributes(),
-                sibling.dot(),
-                options.with(RequestFields.CONTEXT, ContextToken.of(seen)),
+                current.value(),
+                current.attributes(),
+                current.dot(),
+                options.with(RequestFields.CONTEXT, ContextToken.of(state)),
                 deadlineNanos,
                 forwarded,
                 abandonment,
                 waits);
     }
 
-    /** Resolves a request that {@link #keepsExpiry} to the latest expiry among this state's values. */
-    public WriteRequest expiringWith(Versioned seen) {
-        long millis =
-                seen.values().stream().mapToLong(Sibling::expiresMillis).max().orElse(Expiry.NEVER_MILLIS);
-        RequestOptions resolved = options.without(RequestFields.TTL)
-                .with(RequestFields.EXPIRES, millis == Expiry.NEVER_MILLIS ? null : Expiry.at(millis));
-        return new WriteRequest(key, value, attributes, null, resolved, deadlineNanos, forwarded, abandonment, waits);
-    }
-
-    /** The request as the client made it, before it {@link #repeating repeated} a value. */
+    /** Turns a {@link Kind#REWRITE} back into the expiry change that the client sent. Other kinds are returned unchanged. */
     public WriteRequest asAsked() {
-        return repeated == null
-                ? this
-                : ofPatch(key, options.without(RequestFields.CONTEXT), deadlineNanos, forwarded)
-                        .ofCaller(abandonment, waits);
+        if (kind != Kind.REWRITE) {
+            return this;
+        }
+        WriteRequest change = patch(key, options.without(RequestFields.CONTEXT), deadlineNanos)
+                .ofCaller(abandonment, waits);
+        return forwarded ? change.asForwarded() : change;
     }
 
-    /** A copy with this state as its context; unchanged if the state is empty. */
-    public WriteRequest having(Versioned seen) {
-        return seen.isEmpty()
-                ? this
-                : new WriteRequest(
-                        key,
-                        value,
-                        attributes,
-                        repeated,
-                        options.with(RequestFields.CONTEXT, ContextToken.of(seen)),
-                        deadlineNanos,
-                        forwarded,
-                        abandonment,
-                        waits);
+    /** Replaces {@code ttl=keep} with the latest expiry among the state's values. */
+    public WriteRequest expiringWith(Versioned state) {
+        long millis =
+                state.values().stream().mapToLong(Sibling::expiresMillis).max().orElse(Expiry.NEVER_MILLIS);
+        return withOptions(options.without(RequestFields.TTL)
+                .with(RequestFields.EXPIRES, millis == Expiry.NEVER_MILLIS ? null : Expiry.at(millis)));
+    }
+
+    /** A copy whose context covers the state. If the state is empty, the request is returned unchanged. */
+    public WriteRequest having(Versioned state) {
+        return state.isEmpty() ? this : withOptions(options.with(RequestFields.CONTEXT, ContextToken.of(state)));
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.fuzz;
 import static io.kvorum.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.CoordinatorMessages.Read;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.bus.NodeBus;
@@ -281,12 +282,7 @@ class BusMessageFuzzTest {
                     && (value != null || sent.operation().equals("delete"));
             ContextToken context = token == null ? null : ContextToken.of(Versioned.empty());
             return good
-                    ? new WriteRequest(
-                            key,
-                            value,
-                            options.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(body.get("w"))),
-                            deadline,
-                            false)
+                    ? Requests.write(key, value, options.with(RequestFields.CONTEXT, context).with(RequestFields.W, level(body.get("w"))), deadline, false)
                     : null;
         }
 

@@ -2,6 +2,7 @@ package io.kvorum.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.testing.Requests;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.fuzz.Input.Origin;
@@ -135,7 +136,7 @@ class ForwardFuzzTest {
                                 .with(RequestFields.W, level(object, body)),
                         JsonOracle.text(object, "ifMatch"),
                         JsonOracle.text(object, "ifNoneMatch"));
-                return options == null ? null : new WriteRequest(key, value, options, DEADLINE, true);
+                return options == null ? null : Requests.write(key, value, options, DEADLINE, true);
             } catch (MalformedRecordException | IllegalArgumentException e) {
                 return null;
             }

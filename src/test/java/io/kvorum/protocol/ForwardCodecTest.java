@@ -73,8 +73,8 @@ class ForwardCodecTest {
                 RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(90_000)),
                 RequestOptions.NONE.with(RequestFields.TTL, Expiry.NEVER),
                 RequestOptions.NONE.with(RequestFields.EXPIRES, Expiry.at(1_763_846_033_120L)))) {
-            assertThat(carried(new WriteRequest("k", Value.text("v"), beside, options, 1, false)))
-                    .isEqualTo(new WriteRequest("k", Value.text("v"), beside, options, 77, true));
+            assertThat(carried(WriteRequest.put("k", Value.text("v"), options, 1).withAttributes(beside)))
+                    .isEqualTo(WriteRequest.put("k", Value.text("v"), options, 77).withAttributes(beside).asForwarded());
         }
     }
 
@@ -82,8 +82,8 @@ class ForwardCodecTest {
     void a_change_of_the_end_stays_one() {
         RequestOptions options =
                 RequestOptions.NONE.with(RequestFields.TTL, Expiry.after(7)).with(RequestFields.W, QuorumLevel.QUORUM);
-        assertThat(carried(WriteRequest.ofPatch("k", options, 1, false)))
-                .isEqualTo(WriteRequest.ofPatch("k", options, 77, true));
+        assertThat(carried(WriteRequest.patch("k", options, 1)))
+                .isEqualTo(WriteRequest.patch("k", options, 77).asForwarded());
     }
 
     @Test

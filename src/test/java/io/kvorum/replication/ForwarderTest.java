@@ -38,7 +38,7 @@ class ForwarderTest {
     private final Promise<WriteAnswer> resultHere = Promise.promise();
 
     private WriteRequest add(RequestOptions options) {
-        return WriteRequest.ofPatch("visits", options, time.nanosIn(DEADLINE), false);
+        return WriteRequest.patch("visits", options, time.nanosIn(DEADLINE));
     }
 
     private Future<WriteAnswer> forwardOrRun(WriteRequest request, String... nodes) {
@@ -123,7 +123,7 @@ class ForwarderTest {
 
     @Test
     void plain_write_is_not_repeated() {
-        WriteRequest put = new WriteRequest("k", Value.text("v"), RequestOptions.NONE, time.nanosIn(DEADLINE), false);
+        WriteRequest put = WriteRequest.put("k", Value.text("v"), RequestOptions.NONE, time.nanosIn(DEADLINE));
         Future<WriteAnswer> write = forwarder.forward(put, List.of("node1", "node2"), null);
         replicas.failForward(FailureCode.OUTCOME_UNKNOWN);
 

@@ -84,8 +84,7 @@ final class PartitionedReplicas implements Replicas {
 
     @Override
     public Future<WriteAnswer> forward(String node, WriteRequest request) {
-        WriteRequest forwarded = new WriteRequest(
-                request.key(), request.value(), request.attributes(), request.options(), request.deadlineNanos(), true);
+        WriteRequest forwarded = Requests.write(request.key(), request.value(), request.options(), request.deadlineNanos(), true).withAttributes(request.attributes());
         return call(
                 node, request.deadlineNanos(), () -> cluster.coordinator(node).write(forwarded));
     }

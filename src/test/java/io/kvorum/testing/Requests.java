@@ -20,6 +20,22 @@ public final class Requests {
             String key, Value value, ContextToken context, QuorumLevel w, long deadlineNanos, boolean forwarded) {
         RequestOptions options =
                 RequestOptions.NONE.with(RequestFields.CONTEXT, context).with(RequestFields.W, w);
-        return new WriteRequest(key, value, options, deadlineNanos, forwarded);
+        return write(key, value, options, deadlineNanos, forwarded);
+    }
+
+    /** Builds a write for a generated workload: a put if there is a value, a patch if the options call for one, or else a delete. */
+    public static WriteRequest write(
+            String key, Value value, RequestOptions options, long deadlineNanos, boolean forwarded) {
+        WriteRequest request;
+        if (value != null) {
+            request = WriteRequest.put(key, value, options, deadlineNanos);
+        } else if (options.says(RequestFields.ADD)
+                || options.says(RequestFields.TTL)
+                || options.says(RequestFields.EXPIRES)) {
+            request = WriteRequest.patch(key, options, deadlineNanos);
+        } else {
+            request = WriteRequest.delete(key, options, deadlineNanos);
+        }
+        return forwarded ? request.asForwarded() : request;
     }
 }

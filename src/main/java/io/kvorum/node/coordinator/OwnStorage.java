@@ -146,21 +146,27 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     }
 
     private static BusMessage.AboutKey<Appended> toMint(WriteRequest request) {
-        return request.repeated() == null
-                ? new StorageMessages.Write(
+        return switch (request.kind()) {
+            case PUT, DELETE ->
+                new StorageMessages.Write(
                         request.key(),
                         request.value(),
                         request.context(),
                         request.attributes(),
                         request.expiry(),
-                        request.timestamps())
-                : new StorageMessages.ChangeExpiry(
+                        request.timestamps());
+            case REWRITE ->
+                new StorageMessages.ChangeExpiry(
                         request.key(),
                         request.value(),
                         request.attributes(),
-                        request.repeated(),
+                        request.rewrittenDot(),
                         request.context(),
                         request.expiry());
+            case TAKE, ADD, CHANGE_EXPIRY ->
+                throw new IllegalArgumentException(
+                        "Expected a write that does not depend on the stored value, got " + request.kind());
+        };
     }
 
     /**

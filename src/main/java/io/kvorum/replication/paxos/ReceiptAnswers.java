@@ -54,7 +54,7 @@ final class ReceiptAnswers {
     }
 
     private static boolean showsStoredValue(WriteRequest request) {
-        return request.value() == null && WriteRequest.returnsValue(request.options());
+        return !request.kind().hasValue() && WriteRequest.returnsValue(request.options());
     }
 
     /** The receipt of a successful write. It shows what was written, or what a take has taken. */

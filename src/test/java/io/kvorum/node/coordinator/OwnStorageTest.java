@@ -68,7 +68,7 @@ class OwnStorageTest {
     private final OwnStorage storage = new OwnStorage(bus, readGate, clock);
 
     private Future<Minted> write() {
-        return storage.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
+        return storage.mint(WriteRequest.put("key", Value.text("value"), RequestOptions.NONE, 0));
     }
 
     private List<Class<?>> kinds() {
@@ -93,7 +93,7 @@ class OwnStorageTest {
         OwnStorage front = storage.onFrontLoop(bus);
         storage.renewActor();
 
-        front.mint(new WriteRequest("key", Value.text("value"), RequestOptions.NONE, 0, false));
+        front.mint(WriteRequest.put("key", Value.text("value"), RequestOptions.NONE, 0));
         storage.renewed().onSuccess(done -> answers.get(1).complete());
         assertThat(kinds()).containsExactly(RenewActor.class, AwaitActor.class);
 

@@ -213,12 +213,7 @@ public final class SimClient {
         WriteRequest lasting = Requests.write(key, value, token, level, deadline(), false);
         WriteRequest request = ttl == 0
                 ? lasting
-                : new WriteRequest(
-                        key,
-                        value,
-                        lasting.options().with(RequestFields.TTL, Expiry.after(ttl)),
-                        lasting.deadlineNanos(),
-                        false);
+                : Requests.write(key, value, lasting.options().with(RequestFields.TTL, Expiry.after(ttl)), lasting.deadlineNanos(), false);
         KnownEpochs epochs = new KnownEpochs(cluster);
         if (mayBeRepeated()) {
             write.mayBeRepeated();
@@ -353,7 +348,7 @@ public final class SimClient {
     private static <A> BusMessage<A> unforwarded(BusMessage<A> write) {
         WriteRequest request = ((CoordinatorMessages.Write) write).request();
         return (BusMessage<A>) new CoordinatorMessages.Write(
-                new WriteRequest(request.key(), request.value(), request.options(), request.deadlineNanos(), false));
+                Requests.write(request.key(), request.value(), request.options(), request.deadlineNanos(), false));
     }
 
     /** Writes that queued at a key's home before a switch stay there, and their rounds compete with those of the new home. */

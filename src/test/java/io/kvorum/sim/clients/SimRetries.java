@@ -1,5 +1,6 @@
 package io.kvorum.sim.clients;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.Violation;
 import io.kvorum.check.Violation.Promise;
@@ -146,12 +147,7 @@ final class SimRetries {
 
         /** A node counts the deadline from when it reads the request. */
         private CoordinatorMessages.Write attempt(RequestOptions fields) {
-            return new CoordinatorMessages.Write(new WriteRequest(
-                    request.key(),
-                    request.value(),
-                    request.options().and(fields),
-                    client.deadline(),
-                    request.forwarded()));
+            return new CoordinatorMessages.Write(Requests.write(request.key(), request.value(), request.options().and(fields), client.deadline(), request.forwarded()));
         }
 
         private void sendUnheard(SimNode node, RequestOptions fields) {

@@ -17,7 +17,7 @@ class WriteOverlapsTest {
     private static boolean compete(ConflictPolicy policy, RequestOptions... writes) {
         WriteOverlaps overlaps = new WriteOverlaps(new SimTime(), policy);
         for (RequestOptions options : writes) {
-            overlaps.begin(new WriteRequest("key", Value.text("value"), options, 1, false));
+            overlaps.begin(WriteRequest.put("key", Value.text("value"), options, 1));
         }
         return overlaps.haveRoundsCompeted("key", 0);
     }

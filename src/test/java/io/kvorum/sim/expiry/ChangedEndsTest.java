@@ -94,7 +94,7 @@ class ChangedEndsTest {
             }
             RequestOptions options = RequestOptions.NONE.with(RequestFields.CONTEXT, seen);
             Value next = Value.text(Integer.toString(written + 1));
-            WriteRequest request = new WriteRequest(KEY, next, options, deadline(), false);
+            WriteRequest request = WriteRequest.put(KEY, next, options, deadline());
             ask(new CoordinatorMessages.Write(request), answer -> {
                 assertThat(answer.succeeded()).as("%s", answer).isTrue();
                 written++;
@@ -105,7 +105,7 @@ class ChangedEndsTest {
         private void changeExpiries() {
             Expiry expiry = random.nextBoolean() ? Expiry.NEVER : Expiry.after(3_600_000);
             RequestOptions options = RequestOptions.NONE.with(RequestFields.TTL, expiry);
-            ask(new CoordinatorMessages.Write(WriteRequest.ofPatch(KEY, options, deadline(), false)), this::endChanged);
+            ask(new CoordinatorMessages.Write(WriteRequest.patch(KEY, options, deadline())), this::endChanged);
         }
 
         private void endChanged(Future<WriteAnswer> answer) {

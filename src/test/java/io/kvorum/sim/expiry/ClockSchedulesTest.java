@@ -19,7 +19,6 @@ import io.kvorum.request.ReadAnswer;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
-import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.clients.SimClient;
 import io.kvorum.sim.cluster.SimBuild;
 import io.kvorum.sim.cluster.SimCluster;
@@ -131,7 +130,7 @@ class ClockSchedulesTest {
 
     private Future<WriteAnswer> write(SimNode node, String key, Value value, RequestOptions options) {
         return ask(
-                node, new CoordinatorMessages.Write(new WriteRequest(key, value, options, client.deadline(), false)));
+                node, new CoordinatorMessages.Write(Requests.write(key, value, options, client.deadline(), false)));
     }
 
     private Future<ReadAnswer> get(SimNode node, String key, QuorumLevel r) {

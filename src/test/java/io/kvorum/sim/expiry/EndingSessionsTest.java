@@ -38,12 +38,7 @@ class EndingSessionsTest {
 
     private void write(SimNode node, String key, Expiry expiry) {
         written++;
-        WriteRequest request = new WriteRequest(
-                key,
-                Value.text("v".repeat(100)),
-                RequestOptions.NONE.with(RequestFields.TTL, expiry).with(RequestFields.W, QuorumLevel.QUORUM),
-                cluster.time().nowNanos() + SECOND,
-                false);
+        WriteRequest request = WriteRequest.put(key, Value.text("v".repeat(100)), RequestOptions.NONE.with(RequestFields.TTL, expiry).with(RequestFields.W, QuorumLevel.QUORUM), cluster.time().nowNanos() + SECOND);
         node.receive(
                 new CoordinatorMessages.Write(request),
                 1_000,

@@ -2,6 +2,7 @@ package io.kvorum.sim.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.node.storage.ScanLimits;
@@ -129,8 +130,7 @@ final class PurgeScript {
     Throwable tryWrite(SimNode node, String key, String value, RequestOptions options) {
         return ask(
                         node,
-                        new CoordinatorMessages.Write(new WriteRequest(
-                                key, value == null ? null : Value.text(value), options, deadline(), false)))
+                        new CoordinatorMessages.Write(Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false)))
                 .cause();
     }
 
@@ -149,8 +149,7 @@ final class PurgeScript {
     void expire(String key, long seconds) {
         assertThat(ask(
                                 a,
-                                new CoordinatorMessages.Write(WriteRequest.ofPatch(
-                                        key, ttl(RequestOptions.NONE, seconds), deadline(), false)))
+                                new CoordinatorMessages.Write(WriteRequest.patch(key, ttl(RequestOptions.NONE, seconds), deadline())))
                         .cause())
                 .isNull();
     }

@@ -149,7 +149,7 @@ class LostVotersTest {
         List<Future<WriteAnswer>> answers = new ArrayList<>();
         for (int at : nodes) {
             for (int client = 0; client < 3; client++) {
-                WriteRequest request = new WriteRequest(key, Value.text("second"), ifAbsent, script.deadline(), false);
+                WriteRequest request = WriteRequest.put(key, Value.text("second"), ifAbsent, script.deadline());
                 answers.add(script.node(at)
                         .process()
                         .request(new CoordinatorMessages.Write(request), SimSettings.TIMEOUT_MILLIS));

@@ -176,7 +176,7 @@ public final class MemberScript {
         return text(ask(
                         at,
                         new CoordinatorMessages.Write(
-                                new WriteRequest(key, null, RequestOptions.NONE, deadline(), false)))
+                                WriteRequest.delete(key, RequestOptions.NONE, deadline())))
                 .map("deleted"));
     }
 
@@ -191,7 +191,7 @@ public final class MemberScript {
     private Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
         return ask(
                 at,
-                new CoordinatorMessages.Write(new WriteRequest(key, Value.text(value), options, deadline(), false)));
+                new CoordinatorMessages.Write(WriteRequest.put(key, Value.text(value), options, deadline())));
     }
 
     /** A linearizable read: yields the value, "absent", or the failure's code and detail. */

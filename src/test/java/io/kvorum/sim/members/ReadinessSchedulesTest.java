@@ -51,7 +51,7 @@ class ReadinessSchedulesTest {
     }
 
     private Future<?> beginWrite() {
-        WriteRequest write = new WriteRequest("k", Value.text("v"), RequestOptions.NONE, script.deadline(), false);
+        WriteRequest write = WriteRequest.put("k", Value.text("v"), RequestOptions.NONE, script.deadline());
         return script.node(1).process().request(new CoordinatorMessages.Write(write), SimSettings.TIMEOUT_MILLIS);
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.sim.mistakes;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.check.History;
@@ -12,7 +13,6 @@ import io.kvorum.request.ReadRequest;
 import io.kvorum.request.RequestFields;
 import io.kvorum.request.RequestOptions;
 import io.kvorum.request.WriteAnswer;
-import io.kvorum.request.WriteRequest;
 import io.kvorum.sim.cluster.SimCluster;
 import io.kvorum.sim.cluster.SimNode;
 import io.kvorum.sim.cluster.SimSettings;
@@ -107,7 +107,7 @@ final class Application {
 
     private Future<WriteAnswer> write(Key key, Value valueOrNull, RequestOptions options) {
         writes++;
-        return ask(new CoordinatorMessages.Write(new WriteRequest(key.name, valueOrNull, options, deadline(), false)))
+        return ask(new CoordinatorMessages.Write(Requests.write(key.name, valueOrNull, options, deadline(), false)))
                 .onSuccess(done -> acknowledged++);
     }
 

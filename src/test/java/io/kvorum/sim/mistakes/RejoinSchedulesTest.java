@@ -144,7 +144,7 @@ class RejoinSchedulesTest {
                 .process()
                 .request(
                         new CoordinatorMessages.Write(
-                                new WriteRequest("own", Value.text("kept"), RequestOptions.NONE, deadline, false)),
+                                WriteRequest.put("own", Value.text("kept"), RequestOptions.NONE, deadline)),
                         1_000);
         site.pass(1_000);
         site.deleteAndPurge();

@@ -1,5 +1,6 @@
 package io.kvorum.sim.moves;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.quorum.QuorumLevel;
@@ -69,14 +70,14 @@ public record MoveClient(MoveScript script) {
     /** @param value null for a delete */
     Future<WriteAnswer> write(int at, String key, String value, RequestOptions options) {
         WriteRequest request =
-                new WriteRequest(key, value == null ? null : Value.text(value), options, deadline(), false);
+                Requests.write(key, value == null ? null : Value.text(value), options, deadline(), false);
         return ask(at, new CoordinatorMessages.Write(request));
     }
 
     /** Adds 1, which takes a round, and yields the sum. */
     Future<String> add(int at, String key) {
         WriteRequest request =
-                WriteRequest.ofPatch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline(), false);
+                WriteRequest.patch(key, RequestOptions.NONE.with(RequestFields.ADD, 1L), deadline());
         return ask(at, new CoordinatorMessages.Write(request)).map(answer -> text(answer.versioned()));
     }
 

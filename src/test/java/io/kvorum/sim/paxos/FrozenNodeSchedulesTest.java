@@ -112,8 +112,7 @@ class FrozenNodeSchedulesTest {
         answerSoon(a, Asked.create("10"));
         AtomicReference<String> abandoned = new AtomicReference<>();
         Script.Hold accepts = script.hold(Calls.WRITES, b, a, c);
-        WriteRequest early = new WriteRequest(
-                Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L, false);
+        WriteRequest early = WriteRequest.put(Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L);
         Future<?> write = b.process().request(new Write(early.unless(abandoned::get)), SimSettings.TIMEOUT_MILLIS);
         script.pass(Script.MOVE_MILLIS);
         abandoned.set("The client closed the connection");

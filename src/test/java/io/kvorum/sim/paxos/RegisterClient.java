@@ -122,9 +122,7 @@ public final class RegisterClient {
                 .with(RequestFields.IF_MATCH, asked.ifMatch() == null ? null : new ETags(List.of(asked.ifMatch())))
                 .with(RequestFields.TTL, asked.ttlMillis() == 0 ? lasting : Expiry.after(asked.ttlMillis()));
         Value value = asked.value() == null ? null : Value.text(asked.value());
-        return asked.verb() == Asked.Verb.PATCH || adds
-                ? WriteRequest.ofPatch(key, options, deadlineNanos, here)
-                : new WriteRequest(key, value, options, deadlineNanos, here);
+        return Requests.write(key, value, options, deadlineNanos, here);
     }
 
     private <A> Told told(Future<A> answer, Function<A, Told> meaning) {

@@ -24,7 +24,7 @@ class RoundWaitsTest {
         Waits.Longest waits = new Waits.Longest(node.clock());
         RequestOptions options = RequestOptions.NONE.with(RequestFields.ADD, 1L);
         WriteRequest add =
-                WriteRequest.ofPatch(Script.KEY, options, node.clock().nanoTime() + 50 * SLOW_NANOS, true);
+                WriteRequest.patch(Script.KEY, options, node.clock().nanoTime() + 50 * SLOW_NANOS).asForwarded();
         node.process().request(new Write(add.ofCaller(Abandonment.NEVER, waits.next())), 5_000);
         script.pass(20);
         return waits;

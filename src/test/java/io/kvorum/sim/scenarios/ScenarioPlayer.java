@@ -1,5 +1,6 @@
 package io.kvorum.sim.scenarios;
 
+import io.kvorum.testing.Requests;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.request.ETags;
 import io.kvorum.request.RequestFields;
@@ -156,9 +157,8 @@ final class ScenarioPlayer {
         long deadline = nanosIn(SimSettings.TIMEOUT_MILLIS);
         Value value = words.get(0).equals("put") ? Value.text(words.get(2)) : null;
         WriteRequest request = words.get(0).equals("add")
-                ? WriteRequest.ofPatch(
-                        words.get(1), options.with(RequestFields.ADD, Long.valueOf(words.get(2))), deadline, false)
-                : new WriteRequest(words.get(1), value, options, deadline, false);
+                ? WriteRequest.patch(words.get(1), options.with(RequestFields.ADD, Long.valueOf(words.get(2))), deadline)
+                : Requests.write(words.get(1), value, options, deadline, false);
         transcript.message("client", node.id(), MessageText.ofWrite(request));
         openRequests++;
         node.receive(

@@ -142,7 +142,7 @@ class SickNodeSchedulesTest {
     void write_that_is_abandoned_on_its_way_to_the_store_leaves_no_trace(int diskPercent) {
         start(3, diskPercent);
         AtomicReference<String> reason = new AtomicReference<>();
-        WriteRequest late = new WriteRequest("order", Value.text("pending"), RequestOptions.NONE, deadline(), false);
+        WriteRequest late = WriteRequest.put("order", Value.text("pending"), RequestOptions.NONE, deadline());
         Future<?> write = begin(new CoordinatorMessages.Write(late.unless(reason::get)));
         reason.set("The caller has left");
         script.until("the response", write::isComplete);

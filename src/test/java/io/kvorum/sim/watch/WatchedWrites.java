@@ -148,7 +148,7 @@ public final class WatchedWrites {
             options = options.with(
                     isFree && value != null ? RequestFields.IF_NONE_MATCH : RequestFields.IF_MATCH, ETags.ANY);
         }
-        return new WriteRequest(key, value, options, client.deadline(), false);
+        return Requests.write(key, value, options, client.deadline(), false);
     }
 
     private void ended(String key, Write write, Future<WriteAnswer> answerOrNull) {
