@@ -1,6 +1,6 @@
 package io.kvorum.client;
 
-import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.ClientClock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class ListRetry {
      * @param call sends one attempt, given the time that is left
      */
     static <T> Future<T> ask(Vertx vertx, Duration patience, Function<Duration, Future<T>> call) {
-        return ask(vertx, HttpTransport.nanoTime() + patience.toNanos(), patience, call, null);
+        return ask(vertx, ClientClock.nanoTime() + patience.toNanos(), patience, call, null);
     }
 
     /** {@code refusal} is the failure of the attempt before, or null for the first attempt. */
@@ -40,7 +40,7 @@ final class ListRetry {
             if (unavailable.status() == 0) {
                 return Future.failedFuture(refusal == null ? failure : refusal);
             }
-            long left = deadlineNanos - HttpTransport.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+            long left = deadlineNanos - ClientClock.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
             return left > TimeUnit.MILLISECONDS.toNanos(1)
                     ? vertx.timer(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
                             .compose(rested -> ask(vertx, deadlineNanos, Duration.ofNanos(left), call, failure))

@@ -76,8 +76,8 @@ final class CallAttempt implements Outbox.Call {
     }
 
     void begin() {
-        if (transport.endpoints().isSilent(endpoint) || (call.payload.wantsIds() && transport.lacksTime(endpoint))) {
-            transport.hear(endpoint).onComplete(this::probed, this::failed);
+        if (transport.endpoints().isSilent(endpoint) || (call.payload.wantsIds() && transport.observer().needsTimeProbe(endpoint))) {
+            transport.pools().probeBeforeCall(endpoint).onComplete(this::probed, this::failed);
         } else {
             connect();
         }
@@ -104,7 +104,7 @@ final class CallAttempt implements Outbox.Call {
         }
         if (request() != null) {
             transport.outboxes().add(endpoint, this);
-        } else if (call.waitMillis == null && transport.isPoolFull(endpoint)) {
+        } else if (call.waitMillis == null && transport.pools().isFull(endpoint)) {
             queueFull();
         } else {
             sendAlone();

@@ -93,7 +93,7 @@ final class DiscoveredMembers {
                 .send()
                 .compose(response -> identified(response, expected))
                 .compose(response -> {
-                    transport.heard(member, response.headers(), sentNanos);
+                    transport.observer().observe(member, response.headers(), sentNanos);
                     checked.put(request.connection(), expected);
                     // The pool first takes the connection back, so that the request does not open another.
                     return response.end().compose(ended -> nextTurn());
@@ -112,14 +112,14 @@ final class DiscoveredMembers {
         long millis = transport.options().timeout().toMillis();
         String requestId = HttpTransport.newRequestId();
         RequestOptions options = transport
-                .requestOptions(member, call.method(), call.path(), requestId)
+                .pools().requestOptions(member, call.method(), call.path(), requestId)
                 .setConnectTimeout(millis)
                 .setIdleTimeout(millis);
         call.headers().forEach(options::putHeader);
         // Any thread may start a refresh, but Web Client is confined to a context. A closed client throws inside
         // compose.
         return nextTurn()
-                .compose(now -> transport.byWebClient(opened -> transport.request(member, opened), options, null))
+                .compose(now -> transport.pools().sendWithWebClient(opened -> transport.pools().request(member, opened), options, null))
                 .compose(response -> response.statusCode() == 200
                         ? Future.succeededFuture(call.parser()
                                 .apply(HttpCall.Answer.of(200, response.headers(), response.body(), requestId)))

@@ -52,7 +52,7 @@ final class HealthProbe {
         Promise<Report> own = VertxContexts.promise(transport.vertx().getOrCreateContext());
         used.report.future().onComplete(own);
         if (used.equals(fresh)) {
-            transport.countPooled(endpoint, send(connect, endpoint, millis)).onComplete(fresh.report);
+            transport.pools().countPooled(endpoint, send(connect, endpoint, millis)).onComplete(fresh.report);
         }
         return own.future();
     }
@@ -76,9 +76,9 @@ final class HealthProbe {
         long sentNanos = transport.nowNanos();
         request.exceptionHandler(toldElsewhere -> {})
                 .send()
-                .compose(response -> transport.identified(endpoint, response).onFailure(report::tryFail))
+                .compose(response -> transport.pools().verifyCluster(endpoint, response).onFailure(report::tryFail))
                 .compose(response -> {
-                    transport.heard(endpoint, response.headers(), sentNanos);
+                    transport.observer().observe(endpoint, response.headers(), sentNanos);
                     if (response.statusCode() == 200) {
                         transport
                                 .endpoints()

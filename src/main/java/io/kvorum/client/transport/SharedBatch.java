@@ -93,12 +93,12 @@ final class SharedBatch {
             patience = Math.max(patience, call.patienceMillis());
         }
         RequestOptions options = transport
-                .requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
+                .pools().requestOptions(endpoint, HttpMethod.POST, endpoint.prefix() + PATH, requestId)
                 .setConnectTimeout(patience);
         HEADERS.forEach(options::putHeader);
         // The request is opened inside compose, because a closed client throws.
         return Future.succeededFuture()
-                .compose(now -> transport.request(endpoint, options))
+                .compose(now -> transport.pools().request(endpoint, options))
                 .onFailure(unsent -> calls.forEach(call -> call.failed(unsent)))
                 .compose(this::sendOn)
                 .transform(ended -> {
@@ -143,13 +143,13 @@ final class SharedBatch {
                 .follow(body.size(), request.send(Buffer.buffer(body.toByteArray())))
                 .andThen(head -> {
                     if (head.succeeded()) {
-                        transport.heard(endpoint, head.result(), sentNanos);
+                        transport.observer().observeKeyResponse(endpoint, head.result(), sentNanos);
                     }
                 })
                 .compose(response -> response.statusCode() == 200
                         ? readResults(response)
                         : transport
-                                .wholeAnswer(endpoint, response, requestId, Download.of(response, transport.nowNanos()))
+                                .downloads().readFully(endpoint, response, requestId, Download.of(response, transport.nowNanos()))
                                 .onSuccess(this::answeredAsWhole)
                                 .mapEmpty());
     }
@@ -188,7 +188,7 @@ final class SharedBatch {
         response.exceptionHandler(read::tryFail);
         Download download = new Download(0, transport.nowNanos());
         response.handler(piece -> {
-            transport.arrived(endpoint, download, piece.length());
+            transport.downloads().recordChunk(endpoint, download, piece.length());
             cutter.add(piece.getBytes());
         });
         response.endHandler(read::tryComplete);
@@ -208,7 +208,7 @@ final class SharedBatch {
         }
         for (Outbox.Call call : take((result.item() == 0 ? results : result.item()) - 1)) {
             if (result.body() == null) {
-                call.failed(transport.answerTooLong());
+                call.failed(transport.downloads().bodyTooLarge());
             } else if (status == 0) {
                 call.failed(new IOException("the batch result for this request is malformed"));
             } else {

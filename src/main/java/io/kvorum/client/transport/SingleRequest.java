@@ -28,24 +28,24 @@ record SingleRequest(
         String uri = (isLongPoll ? call.waiting(attempt.heldMillis) : call).uri(endpoint, nodeDeadline);
         // This timeout also limits the wait for a free connection. Opening one has the client's own, shorter limit.
         RequestOptions options = transport
-                .requestOptions(endpoint, call.method(), uri, requestId)
+                .pools().requestOptions(endpoint, call.method(), uri, requestId)
                 .setConnectTimeout(attempt.patienceMillis());
         call.headers().forEach(options::putHeader);
         Future<HttpCall.Answer> answer = call.isHot() ? connect(options).compose(this::sendOn) : byWebClient(options);
-        return isLongPoll ? answer : transport.countPooled(endpoint, answer);
+        return isLongPoll ? answer : transport.pools().countPooled(endpoint, answer);
     }
 
     private Future<HttpCall.Answer> byWebClient(RequestOptions options) {
         long begunNanos = transport.nowNanos();
-        return transport.byWebClient(this::connect, options, payload.body()).map(response -> {
-            transport.heard(attempt.endpoint, response.headers(), begunNanos);
+        return transport.pools().sendWithWebClient(this::connect, options, payload.body()).map(response -> {
+            transport.observer().observe(attempt.endpoint, response.headers(), begunNanos);
             return HttpCall.Answer.of(response.statusCode(), response.headers(), response.body(), requestId);
         });
     }
 
     private Future<HttpClientRequest> connect(RequestOptions options) {
         Endpoint endpoint = attempt.endpoint;
-        return (isLongPoll ? transport.longRequest(endpoint, options) : transport.request(endpoint, options))
+        return (isLongPoll ? transport.pools().longRequest(endpoint, options) : transport.pools().request(endpoint, options))
                 .compose(this::connected);
     }
 
@@ -64,9 +64,9 @@ record SingleRequest(
         Future<HttpClientResponse> head =
                 body == null ? request.send() : transport.uploads().follow(body.length(), request.send(body));
         return head.compose(response -> {
-            transport.heard(attempt.endpoint, response, sentNanos);
+            transport.observer().observeKeyResponse(attempt.endpoint, response, sentNanos);
             attempt.download = Download.of(response, transport.nowNanos());
-            return transport.wholeAnswer(attempt.endpoint, response, requestId, attempt.download);
+            return transport.downloads().readFully(attempt.endpoint, response, requestId, attempt.download);
         });
     }
 

@@ -10,7 +10,7 @@ import io.kvorum.client.UnavailableException;
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
 import io.kvorum.client.protocol.Requests;
-import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.ClientClock;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.json.fast.Utf8;
@@ -56,7 +56,7 @@ public final class Update {
     private final PutOptions options;
 
     private final Duration patience;
-    private final long startNanos = HttpTransport.nanoTime();
+    private final long startNanos = ClientClock.nanoTime();
     private final Promise<Value> result = Promise.promise();
 
     // Attempts run one after another, and their futures safely publish the following fields.
@@ -163,12 +163,12 @@ public final class Update {
     }
 
     private Duration left() {
-        Duration left = patience.minusNanos(HttpTransport.nanoTime() - startNanos);
+        Duration left = patience.minusNanos(ClientClock.nanoTime() - startNanos);
         return left.compareTo(LONGEST_WAIT) < 0 ? left : LONGEST_WAIT;
     }
 
     private void attempt(Turn turn) {
-        long begunNanos = HttpTransport.nanoTime();
+        long begunNanos = ClientClock.nanoTime();
         outcome = Outcome.NONE;
         known = null;
         // The work runs inside compose, so that the turn ends whatever is thrown.
@@ -178,19 +178,19 @@ public final class Update {
                 .onComplete(ended -> {
                     if (!turn.end(known, outcome)) {
                         // A slow function must not take every other turn.
-                        queuedNanos = HttpTransport.nanoTime();
+                        queuedNanos = ClientClock.nanoTime();
                         holdMillis = Math.min(2 * holdMillis, LONGEST_WAIT.toMillis());
                     }
                     if (ended.succeeded()) {
                         result.complete(ended.result());
                     } else {
-                        failed(ended.cause(), HttpTransport.nanoTime() - begunNanos);
+                        failed(ended.cause(), ClientClock.nanoTime() - begunNanos);
                     }
                 });
     }
 
     private Future<State> read() {
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = ClientClock.nanoTime();
         return client.get(key, GetOptions.DEFAULT.linearizable().timeout(options.timeout()))
                 .map(read -> read.found()
                         ? new State(read.value(), read.etag(), read.expires(), sentNanos)
@@ -222,7 +222,7 @@ public final class Update {
                     "Cannot update the key because the node's response had no ETag. Make sure"
                             + " that proxies forward the ETag header"));
         }
-        long sentNanos = HttpTransport.nanoTime();
+        long sentNanos = ClientClock.nanoTime();
         if (after == null) {
             return client.delete(key, new DeleteOptions(options.w(), options.timeout(), null, before.etag()))
                     .map(deleted -> {

@@ -2,7 +2,7 @@ package io.kvorum.client.update;
 
 import io.kvorum.client.protocol.Exceptions;
 import io.kvorum.client.protocol.Failure;
-import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.ClientClock;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -50,7 +50,7 @@ public final class UpdateQueues implements Update.Turns {
     private long tickets;
 
     public UpdateQueues(Vertx vertx) {
-        this(vertx, HttpTransport::nanoTime);
+        this(vertx, ClientClock::nanoTime);
     }
 
     UpdateQueues(Vertx vertx, LongSupplier nanoTime) {

@@ -179,7 +179,7 @@ public final class HttpWatch implements WatchTransport.Connection {
             requestOptions.putHeader("Authorization", authorization);
         }
         Future.succeededFuture()
-                .compose(now -> transport.longRequest(endpoint, requestOptions))
+                .compose(now -> transport.pools().longRequest(endpoint, requestOptions))
                 .onComplete(this::connected, this::unreachable);
     }
 

@@ -4,7 +4,7 @@ import io.kvorum.client.KvClientException;
 import io.kvorum.client.WatchEvent;
 import io.kvorum.client.WatchOptions;
 import io.kvorum.client.protocol.Requests;
-import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.ClientClock;
 import io.kvorum.cluster.Backoff;
 import io.kvorum.failure.FailureCode;
 import io.vertx.core.Future;
@@ -67,7 +67,7 @@ public final class WatchFailover {
             return connect();
         }
         if (rounds++ == 0) {
-            startNanos = HttpTransport.nanoTime();
+            startNanos = ClientClock.nanoTime();
             return beginRound();
         }
         long pauseMillis = PAUSES.delayMillis(rounds - 1);
@@ -81,7 +81,7 @@ public final class WatchFailover {
 
     private boolean isOverdueIn(long millis) {
         return options.timeout() != null
-                && (HttpTransport.nanoTime() - startNanos) / 1_000_000 + millis
+                && (ClientClock.nanoTime() - startNanos) / 1_000_000 + millis
                         >= options.timeout().toMillis();
     }
 

@@ -118,7 +118,7 @@ class DiscoveredMembersTest {
         awaitEndpoints(2);
         FakeHttpNode replaced = nodes.get(1);
         Endpoint member = Endpoint.parse(replaced.endpoint());
-        await(await(transport.request(member, member.newRequest().setConnectTimeout(60_000)))
+        await(await(transport.pools().request(member, member.newRequest().setConnectTimeout(60_000)))
                 .connection()
                 .close());
         identify(replaced, "theirs");
@@ -166,12 +166,12 @@ class DiscoveredMembersTest {
         start(vertx, 2);
         awaitEndpoints(2);
         Endpoint member = Endpoint.parse(nodes.get(1).endpoint());
-        assertThat(awaitOnContext(vertx, () -> transport.hear(member)).status()).isEqualTo(200);
+        assertThat(awaitOnContext(vertx, () -> transport.pools().probeBeforeCall(member)).status()).isEqualTo(200);
 
         identify(nodes.get(1), "theirs");
 
         assertThat(awaitOnContext(
-                        vertx, () -> transport.hear(member).map("passed").otherwise(Throwable::getMessage)))
+                        vertx, () -> transport.pools().probeBeforeCall(member).map("passed").otherwise(Throwable::getMessage)))
                 .contains("does not identify itself");
     }
 

@@ -10,7 +10,7 @@ import io.kvorum.client.MemoryKvClient.Fault;
 import io.kvorum.client.PutOptions;
 import io.kvorum.client.UnavailableException;
 import io.kvorum.client.UnknownOutcomeException;
-import io.kvorum.client.transport.HttpTransport;
+import io.kvorum.client.transport.ClientClock;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.version.Value;
 import io.vertx.core.Context;
@@ -226,7 +226,7 @@ class UpdateQueuesTest {
     /** Returns a function that takes 50 ms, and lets no other time pass for the queues. */
     private Function<Value, Future<Value>> takingVirtualTime() {
         // The clock starts in the past, so that every request counts as sent after its heirs began to wait.
-        AtomicLong nanos = new AtomicLong(HttpTransport.nanoTime() - LONG.toNanos());
+        AtomicLong nanos = new AtomicLong(ClientClock.nanoTime() - LONG.toNanos());
         UpdateQueues paced = new UpdateQueues(vertx, nanos::get);
         turns = (key, queuedNanos, waitMillis, holdMillis) -> paced.take(key, queuedNanos, waitMillis, LONG.toMillis());
         return before -> {
