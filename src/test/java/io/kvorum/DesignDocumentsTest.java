@@ -27,7 +27,7 @@ class DesignDocumentsTest {
     private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+/)*[A-Z][a-z]\\w*)(?:\\.\\w+)?`");
 
     private static final Pattern JAVADOC_CODE = Pattern.compile("\\{@code ([^}]*)}");
-    private static final Pattern ROUTE = Pattern.compile("<li>(\\{@code \\w+ /internal/[^.]*)");
+    private static final Pattern ROUTE = Pattern.compile("(?m)^\\| (`\\w+ /internal/[^`]*` \\| [^|]*) \\|");
     private static final Pattern PACKAGE = Pattern.compile("`([a-z/]+)`");
     private static final Set<String> LIBRARY_CLASSES = Set.of(
             "Future",
@@ -52,7 +52,11 @@ class DesignDocumentsTest {
 
     static Stream<Path> pages() throws IOException {
         return Stream.concat(
-                walk(DESIGN).stream().filter(Files::isRegularFile), Stream.of(Path.of("src/test/README.md")));
+                walk(DESIGN).stream().filter(Files::isRegularFile),
+                Stream.of(
+                        Path.of("src/test/README.md"),
+                        Path.of("src/docs/develop/vertx.md"),
+                        Path.of("src/docs/reference/event-bus.md")));
     }
 
     @ParameterizedTest
@@ -64,10 +68,8 @@ class DesignDocumentsTest {
     @Test
     void every_class_that_a_package_description_names_exists() throws IOException {
         StringBuilder descriptions = new StringBuilder();
-        for (Path file : walk(MAIN)) {
-            if (file.endsWith("package-info.java")) {
-                descriptions.append(Files.readString(file));
-            }
+        for (Path file : DocumentsTest.packageDescriptions()) {
+            descriptions.append(Files.readString(file));
         }
 
         assertClassesExist(MAIN, JAVADOC_CODE.matcher(descriptions).replaceAll("`$1`"));
@@ -104,21 +106,21 @@ class DesignDocumentsTest {
     }
 
     @Test
-    void every_question_between_nodes_has_its_row() throws IOException {
-        List<String> rows = found(ROUTE, Files.readString(MAIN.resolve("protocol/package-info.java")));
+    void the_wire_protocol_page_lists_every_call_between_nodes() throws IOException {
+        List<String> rows = found(ROUTE, Files.readString(DESIGN.resolve("wire-protocol.md")));
         List<String> expected = PeerCalls.all().stream()
                 .map(call ->
-                        "{@code " + call.route().method() + " " + call.route().path() + "}, about "
+                        "`" + call.route().method() + " " + call.route().path() + "` | "
                                 + about(call.answerer().message()))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(10).containsAll(expected).hasSize(expected.size() + 1);
-        assertThat(rows).as("for operators").contains("{@code GET /internal/fetch/:key}, about one key");
+        assertThat(rows).as("for operators").contains("`GET /internal/fetch/:key` | one key");
     }
 
-    private static String about(Class<?> question) {
-        if (question != null && BusMessage.AboutKeys.class.isAssignableFrom(question)) {
+    private static String about(Class<?> message) {
+        if (message != null && BusMessage.AboutKeys.class.isAssignableFrom(message)) {
             return "several keys";
         }
-        return question != null && BusMessage.AboutKey.class.isAssignableFrom(question) ? "one key" : "the node";
+        return message != null && BusMessage.AboutKey.class.isAssignableFrom(message) ? "one key" : "the node";
     }
 }

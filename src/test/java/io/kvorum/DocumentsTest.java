@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The pages for people can be read, and lead to each other. */
+/** Checks the links and the readability of the documentation. */
 class DocumentsTest {
     private static final Path MANUAL = Path.of("src/docs");
     private static final int LONG_SENTENCE = 30;
@@ -28,6 +28,7 @@ class DocumentsTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```$");
     private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)]\\(([^)]*)\\)");
     private static final Pattern IMAGE = Pattern.compile("<img src=\"([^\"]+)\"");
+    private static final Pattern HREF = Pattern.compile("href=\"([^\"]+)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern NO_PROSE = Pattern.compile("(?m)^(\\||#).*$|<!--.*?-->");
     private static final Pattern PARAGRAPH_END = Pattern.compile("\n\\s*(\n|[-*] |\\d+\\. )");
@@ -72,7 +73,7 @@ class DocumentsTest {
         }
     }
 
-    /** The headings as the address of a link names them. */
+    /** Returns the anchors of the page's headings. */
     private static List<String> anchors(Path page) {
         return HEADING.matcher(text(page))
                 .results()
@@ -151,17 +152,39 @@ class DocumentsTest {
     @ParameterizedTest
     @MethodSource("pages")
     void every_link_within_the_repository_leads_somewhere(Path page) {
-        List<String> dead = new ArrayList<>();
-        targets(page).filter(target -> !target.startsWith("https://")).forEach(target -> {
-            String[] parts = target.split("#", 2);
-            Path to = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-            boolean isThere =
-                    Files.exists(to) && (parts.length == 1 || anchors(to).contains(parts[1]));
-            if (!isThere) {
-                dead.add(target);
-            }
+        assertThat(deadLinks(page, targets(page))).isEmpty();
+    }
+
+    @Test
+    void every_link_in_a_package_description_resolves() throws IOException {
+        assertThat(packageDescriptions()).isNotEmpty().allSatisfy(file -> {
+            Stream<String> targets = HREF.matcher(text(file)).results().map(link -> link.group(1));
+            assertThat(deadLinks(file, targets)).as("%s", file).isEmpty();
         });
-        assertThat(dead).isEmpty();
+    }
+
+    @Test
+    void no_package_description_has_an_html_table() throws IOException {
+        assertThat(packageDescriptions())
+                .as("GitHub shows Javadoc's HTML raw; move the table to a Markdown page")
+                .noneMatch(file -> text(file).contains("<table"));
+    }
+
+    static List<Path> packageDescriptions() throws IOException {
+        return sources(Path.of("src")).stream()
+                .filter(file -> file.endsWith("package-info.java"))
+                .toList();
+    }
+
+    private static List<String> deadLinks(Path file, Stream<String> targets) {
+        return targets.filter(target -> !target.startsWith("https://") && !resolves(file, target))
+                .toList();
+    }
+
+    private static boolean resolves(Path file, String target) {
+        String[] parts = target.split("#", 2);
+        Path linked = parts[0].isEmpty() ? file : file.resolveSibling(parts[0]).normalize();
+        return Files.exists(linked) && (parts.length == 1 || anchors(linked).contains(parts[1]));
     }
 
     @ParameterizedTest

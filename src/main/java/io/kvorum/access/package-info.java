@@ -1,7 +1,6 @@
 /**
- * Who a caller is and what it may do: {@link io.kvorum.access.Accounts} with their {@link io.kvorum.access.Rights}, and the secret
- * by which nodes know each other.
+ * Accounts, their permissions, and the secret with which nodes authenticate each other. Start at {@code Accounts}.
  *
- * <p>Package rule: pure; no message and no {@code toString} holds a secret.
+ * <p>Package rule: pure logic; secrets never appear in messages or in {@code toString}.
  */
 package io.kvorum.access;

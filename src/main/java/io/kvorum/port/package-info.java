@@ -1,9 +1,8 @@
 /**
- * The core's windows to the world: time, timers, randomness, the disk, and a place to run blocking work. Each is a small
- * interface with a real implementation ({@code io.kvorum.runtime}) and a simulated one (tests), so that a whole cluster
- * can run in one thread on virtual time from one seed.
+ * Interfaces for time, timers, randomness, the disk and blocking work. Each has a real implementation in
+ * {@code runtime} and a simulated one in the tests, so a whole cluster can run deterministically in one thread.
  *
- * <p>Package rule: pure interfaces; no {@code io.vertx}, {@code java.net} or threads. It stands above the other pure packages
- * because {@code storage} owns logic that is written against {@link io.kvorum.port.Disk}.
+ * <p>Package rule: pure interfaces, which {@code storage} and other pure logic may use; no Vert.x, {@code java.net} or
+ * threads.
  */
 package io.kvorum.port;

@@ -59,7 +59,7 @@ import java.util.OptionalLong;
 
 /**
  * The table of all calls between nodes. The client ({@code peer}), the routes ({@code http}) and the list in
- * {@code package-info.java} all follow it. To add a call, add a row here, and the bus message that serves the
+ * {@code internals/wire-protocol.md} all follow it. To add a call, add a row here, and the bus message that serves the
  * call inside the node.
  *
  * <p>The response to a call about several keys covers them in request order. No call reveals how many event loops a

@@ -1,9 +1,7 @@
 /**
- * What a client may ask of a key, and what it is answered, whichever way it came: over HTTP, over the event bus, or by way
- * of another node. {@link io.kvorum.request.RequestFields} is the table of what a request may say, {@link
- * io.kvorum.request.RequestRules} checks it, {@link io.kvorum.request.AnswerJson} and {@link
- * io.kvorum.request.ProblemJson} write what comes back.
+ * Client requests and responses, independent of the transport. {@code RequestFields} defines the fields,
+ * {@code RequestRules} validates them, and {@code AnswerJson} and {@code ProblemJson} encode responses.
  *
- * <p>Package rule: pure; takes the limits of the configuration as values.
+ * <p>Package rule: pure logic; configured limits are passed in as values.
  */
 package io.kvorum.request;

@@ -1,7 +1,7 @@
 /**
- * The real implementations of the ports: the system's clocks, secure randomness, a directory on disk, a thread for disk
- * work, and the way past it for a loop that io_uring runs. Time, randomness and files enter Kvorum here and nowhere else.
+ * The production implementations of the ports, such as {@code SystemClock}, {@code SecureEntropy}, {@code FileDisk} and
+ * {@code DiskThread}.
  *
- * <p>Package rule: implements {@code port}, decides nothing; the only package that reads the system's clocks and opens files.
+ * <p>Package rule: makes no decisions; time, randomness and files reach the core only through this package.
  */
 package io.kvorum.runtime;

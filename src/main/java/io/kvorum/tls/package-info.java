@@ -1,6 +1,7 @@
 /**
- * Certificates and keys: read from PEM, judged, and renewed while the node runs.
+ * Loads certificates and keys from PEM, validates them, and reloads them while the node runs. Start at
+ * {@code NodeCertificates}.
  *
- * <p>Package rule: it knows no connection, and no message holds any part of a key.
+ * <p>Package rule: handles no connections; key material never appears in messages.
  */
 package io.kvorum.tls;

@@ -1,5 +1,6 @@
 /**
- * What the pieces of a request cost, each alone: JMH benchmarks. They are compiled with the tests and run by hand, see
- * {@code src/docs/reference/performance.md}. Those of package-private pieces stand beside them, under names that end the same way.
+ * JMH microbenchmarks for the stages of a request. They are compiled with the tests, and run manually.
+ *
+ * @see <a href="../../../../README.md#microbenchmarks">src/test/README.md</a>
  */
 package io.kvorum.bench;

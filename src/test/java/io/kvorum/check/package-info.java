@@ -1,5 +1,5 @@
 /**
- * What clients asked for, what they were told, and whether all of it fits what Kvorum promises. Knows nothing of how the
- * answers came about: the same checks judge a simulated cluster and real processes.
+ * Records client histories, and checks them against Kvorum's guarantees. Start at {@code History}. The checkers see
+ * only requests and responses, so they serve both simulations and real processes.
  */
 package io.kvorum.check;

@@ -1,5 +1,7 @@
 /**
- * Planted bugs: for each rule that Kvorum lives by, the same code without it, and the check that notices. A mutant exists
- * as text in these tests alone; it is compiled beside the real classes and run in a class loader of its own.
+ * Mutation tests with planted bugs. Each {@code Mutant} is a source edit that breaks one invariant, and names the test
+ * that must catch it. Mutated code is compiled separately, and runs in its own class loader.
+ *
+ * @see <a href="README.md">src/test/java/io/kvorum/mutant/README.md</a>
  */
 package io.kvorum.mutant;

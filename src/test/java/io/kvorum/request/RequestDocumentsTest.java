@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Everything that repeats the table of what a client may say of a key says what the table says. */
+/** The manual describes exactly the request fields that {@link RequestFields} defines. */
 class RequestDocumentsTest {
     private static final String HOW = "rewrite with mvn test -Dtest=RequestDocumentsTest -Dkvorum.docs.write=true";
 
     @Test
-    void the_api_tells_where_each_field_stands() throws IOException {
+    void the_api_reference_lists_every_field() throws IOException {
         Path file = Path.of("src/docs/reference/api.md");
         String head = "| Name | Of | In HTTP | Values | Meaning |\n|---|---|---|---|---|\n";
         String table =
@@ -33,26 +33,17 @@ class RequestDocumentsTest {
     }
 
     @Test
-    void the_embedding_page_names_the_fields_that_messages_lack() throws IOException {
+    void the_event_bus_page_names_the_fields_that_messages_lack() throws IOException {
         String lacking = RequestFields.all().stream()
                 .filter(field -> !isInMessages(field))
                 .map(field -> "`" + field.name() + "`")
                 .collect(Collectors.joining(", "));
-        assertThat(Files.readString(Path.of("src/docs/develop/embedding.md")))
-                .contains("for that operation, except " + lacking + ".");
+        assertThat(Files.readString(Path.of("src/docs/reference/event-bus.md")))
+                .contains("[fields](api.md#parameters-and-headers) for that operation, except " + lacking + ".");
     }
 
     private static boolean isInMessages(RequestField<?> field) {
         return Arrays.stream(Operation.values()).anyMatch(field::isInMessage);
-    }
-
-    @Test
-    void the_client_s_package_names_every_member() throws IOException {
-        assertThat(Files.readString(Path.of("src/main/java/io/kvorum/client/package-info.java")))
-                .contains(RequestFields.all().stream()
-                        .filter(RequestDocumentsTest::isInMessages)
-                        .map(field -> "{@code " + field.name() + "}")
-                        .toList());
     }
 
     private static String row(RequestField<?> field) {

@@ -1,7 +1,9 @@
 /**
- * A cluster of whole nodes in one thread on virtual time, everything drawn from one seed: storage, recovery, coordinator,
- * membership and the lines that nodes send each other are the real ones; time, network, disk and chance are simulated and
- * fail on purpose ({@link io.kvorum.sim.faults.Fault}). What clients were told is judged by {@code io.kvorum.check}. In the way
- * of FoundationDB (Zhou et al., SIGMOD 2021, section 4).
+ * Deterministic simulation in the style of FoundationDB (Zhou et al., SIGMOD 2021, section 4). Start at
+ * {@code Simulation}. A whole cluster runs in one thread from one seed. Storage, recovery, coordination, membership and
+ * wire formats are production code. Time, network, disk and randomness are simulated, with injected faults.
+ * {@code io.kvorum.check} verifies the clients' history.
+ *
+ * @see <a href="../../../../../docs/internals/simulation.md">src/docs/internals/simulation.md</a>
  */
 package io.kvorum.sim;

@@ -1,2 +1,2 @@
-/** What one loop changes and others may look at, from outside the packages that hold it. */
+/** Concurrency tests for state that one event loop writes and other threads read across packages. */
 package io.kvorum.threads;

@@ -1,7 +1,8 @@
 /**
- * The runs that move many keys between a cluster and a file: export, import, backup and restore. A run calls the nodes
- * through {@code Cluster} and informs the user through {@code Report}, so a test needs neither.
+ * Copies keys between a cluster and a file, holding only a few batches in memory. Start at {@code BackupRun} or
+ * {@code RestoreRun}. Runs reach the nodes through {@code Cluster} and the user through {@code Report}, so tests can
+ * fake both.
  *
- * <p>A run holds at most a few batches of keys in memory.
+ * @see <a href="../../../../../../docs/internals/backups.md">src/docs/internals/backups.md</a>
  */
 package io.kvorum.cli.bulk;

@@ -1,2 +1,2 @@
-/** What commands share: options, the connection to a cluster, files, and the reporting of failures. */
+/** Code shared by commands: options, connections, files and error reporting. Start at {@code ClientCommand}. */
 package io.kvorum.cli.command;

@@ -1,6 +1,2 @@
-/**
- * How the client reaches an endpoint: its addresses, TLS and the bearer token. Begin at {@code Connector}.
- *
- * <p>Internal: not part of the client's API.
- */
+/** Internal: connects to an endpoint, with TLS and the bearer token. Start at {@code Connector}. */
 package io.kvorum.client.connection;

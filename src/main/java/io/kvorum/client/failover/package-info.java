@@ -1,6 +1,6 @@
 /**
- * Which endpoint a call should try: health checks, latencies, routing by key and the retry budget. Begin at {@code Endpoints}.
+ * Internal: health checks, latency tracking, routing by key and the retry budget. Start at {@code Endpoints}.
  *
- * <p>Internal: not part of the client's API.
+ * @see <a href="../../../../../../docs/internals/client.md">src/docs/internals/client.md</a>
  */
 package io.kvorum.client.failover;

@@ -1,6 +1,5 @@
 /**
- * Requests, responses and failures as the client writes and reads them, on any transport. Begin at {@code KvRequest} and {@code Answers}.
- *
- * <p>Internal: not part of the client's API.
+ * Internal: requests, responses and failures, independent of the transport. Start at {@code KvRequest} and
+ * {@code Answers}.
  */
 package io.kvorum.client.protocol;

@@ -1,6 +1,6 @@
 /**
- * Read-modify-write of one key by compare-and-set, with a queue for each key. Begin at {@code Update}.
+ * Internal: read-modify-write by compare-and-set, with a queue for each key. Start at {@code Update}.
  *
- * <p>Internal: not part of the client's API.
+ * @see <a href="../../../../../../docs/internals/client.md#updates">src/docs/internals/client.md</a>
  */
 package io.kvorum.client.update;

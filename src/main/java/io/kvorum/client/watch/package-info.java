@@ -1,6 +1,4 @@
 /**
- * The client's side of a watch: reading events, and resuming at another node. Begin at {@code WatchFailover}.
- *
- * <p>Internal: not part of the client's API.
+ * Internal: reads a watch's events, and resumes it at another node after a failure. Start at {@code WatchFailover}.
  */
 package io.kvorum.client.watch;

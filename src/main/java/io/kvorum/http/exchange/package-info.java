@@ -1,2 +1,2 @@
-/** A request and its response as every route sees them, with the parsers that routes share. */
+/** {@code Exchange}, which is a route's view of a request and its response, and the parsers that routes share. */
 package io.kvorum.http.exchange;

@@ -1,2 +1,2 @@
-/** The routes under {@code /internal}, by which nodes call each other. */
+/** The routes under {@code /internal}, by which nodes call each other. Start at {@code InternalRoutes}. */
 package io.kvorum.http.internal;

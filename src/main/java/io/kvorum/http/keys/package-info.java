@@ -1,2 +1,2 @@
-/** The routes that read, write and list keys. */
+/** The routes that read, write and list keys. Start at {@code KeyRoutes}. */
 package io.kvorum.http.keys;

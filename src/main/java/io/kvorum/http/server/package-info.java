@@ -1,2 +1,5 @@
-/** Sockets and their costs: connections, request bodies and idle clients. Nothing here knows about routes. */
+/**
+ * Connection handling: limits, timeouts and request bodies. Start at {@code Connections}. Nothing here knows about
+ * routes.
+ */
 package io.kvorum.http.server;

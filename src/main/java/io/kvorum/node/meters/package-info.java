@@ -1,2 +1,2 @@
-/** Turns what the parts of a node do into metrics and log lines. */
+/** A node's metrics, and the log lines that accompany them. */
 package io.kvorum.node.meters;

@@ -1,2 +1,2 @@
-/** The options, timers and memory limits that a node passes to its parts. */
+/** The options, timers and memory limits that a node passes to its parts. Start at {@code NodeOptions}. */
 package io.kvorum.node.settings;

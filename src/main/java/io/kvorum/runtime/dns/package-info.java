@@ -1,4 +1,4 @@
 /**
- * Resolving host names, for clients and nodes. Begin at {@code AddressCache}.
+ * Resolving host names, for clients and nodes. Start at {@code AddressCache}.
  */
 package io.kvorum.runtime.dns;

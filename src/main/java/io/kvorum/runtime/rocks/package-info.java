@@ -1,5 +1,5 @@
 /**
- * The disk engine's tables in RocksDB. Begin at {@code RocksTables}, which loads that optional library only when a
+ * The disk engine's tables in RocksDB. Start at {@code RocksTables}, which loads that optional library only when a
  * table is opened.
  */
 package io.kvorum.runtime.rocks;

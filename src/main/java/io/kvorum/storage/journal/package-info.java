@@ -1,5 +1,7 @@
 /**
- * The journal behind watches: which watched keys have changed on this node, and in which order. Start at
- * {@code Journal}. Nothing here is written to disk. {@code replication/watch} explains the protocol.
+ * The in-memory journal behind watches, which records the order in which watched keys changed on this node. Start at
+ * {@code Journal}.
+ *
+ * @see <a href="../../../../../../docs/internals/watches.md">src/docs/internals/watches.md</a>
  */
 package io.kvorum.storage.journal;

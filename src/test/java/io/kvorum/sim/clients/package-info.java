@@ -1,2 +1,2 @@
-/** Clients that read, write and list keys, and record what they were told. */
+/** Simulated clients that read, write and list keys, and record a history. Start at {@code SimClient}. */
 package io.kvorum.sim.clients;

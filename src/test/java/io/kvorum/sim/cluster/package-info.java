@@ -1,2 +1,2 @@
-/** Simulated nodes, their builds and settings, and what is checked after each event. */
+/** Simulated nodes, and the invariants checked after each event. Start at {@code SimCluster}. */
 package io.kvorum.sim.cluster;

@@ -1,2 +1,2 @@
-/** The faults that a seed draws, and how they are injected. */
+/** Generates faults from a seed, and injects them. Start at {@code Fault}. */
 package io.kvorum.sim.faults;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** One save or delete, by the rules in this package's description. An empty result means that the session has ended meanwhile. */
+/** One save or delete, by the rules in {@code internals/sessions.md}. An empty result means that the session has ended meanwhile. */
 final class SessionWriter {
     private final SessionKeys keys;
     private final PrincipalIndex index;

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this member on the member list and the dead ones off it, and follows the others. The package describes the protocol. */
+/** Keeps this member on the member list and the dead ones off it, and follows the others. See {@code internals/cluster-manager.md}. */
 final class MembershipProtocol {
     // Applications may have set a level for this logger's name.
     private static final Logger LOG = LoggerFactory.getLogger("io.kvorum.vertx.cluster.Membership");

@@ -5,7 +5,7 @@ import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 
-/** Takes a lock: first its owner key, and then its own. The package explains when a lock may be taken from its holder. */
+/** Takes a lock: first its owner key, and then its lock key. See {@code internals/cluster-manager.md#locks}. */
 final class OwnerAcquisition {
     private final String name;
     private final LockKeys keys;
