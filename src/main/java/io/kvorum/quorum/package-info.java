@@ -11,5 +11,7 @@
  * tally as a value.
  *
  * <p>Package rule: pure; imports {@code failure} and {@code version}.
+ *
+ * @see <a href="../../../../../docs/internals/replication.md">Replication</a>
  */
 package io.kvorum.quorum;

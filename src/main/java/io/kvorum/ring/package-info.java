@@ -11,5 +11,7 @@
  * computed from the node ids and zones, so nodes that know the same members agree on every key without communicating.
  *
  * <p>Package rule: pure; imports nothing of Kvorum except {@code version}.
+ *
+ * @see <a href="../../../../../docs/start/concepts.md#replicas-and-quorums">Replicas and quorums</a>
  */
 package io.kvorum.ring;

@@ -2,7 +2,7 @@ package io.kvorum.mutant;
 
 import java.util.List;
 
-/** Watches, in the order of the rules of the package {@code replication.watch}. */
+/** Watches, in the order of the rules in {@code internals/watches.md}. */
 final class WatchMutants {
     private static final String STORE = "storage/table/MemoryStore.java";
     private static final String READ_PATH = "replication/ReadPath.java";

@@ -7,5 +7,7 @@
  * their decisions.
  *
  * <p>Package rule: pure logic, without futures, timers or ports.
+ *
+ * @see <a href="../../../../../../docs/internals/quarantine.md">Lost data and quarantine</a>
  */
 package io.kvorum.replication.trust;

@@ -1,5 +1,8 @@
 /**
- * A scan over this node's records in the background, shared by anti-entropy, the purges and the check of old files. {@code RecordWalk}
- * yields the pages, and {@code PacedWalk} hands their records to a visitor at a pace that leaves most of the time to clients.
+ * Scans this node's records in the background, for anti-entropy, purges and the check of old files. Start at
+ * {@code RecordWalk}, which yields the pages. {@code PacedWalk} visits their records at a pace that leaves most of the
+ * time to clients.
+ *
+ * <p>Package rule: uses no subsystem.
  */
 package io.kvorum.replication.walk;

@@ -74,7 +74,7 @@ class FileTrustTest {
                 .map(state -> inWords(duty.extentIn(STATES.get(state))))
                 .collect(Collectors.joining(" | ", "| ", " |"));
 
-        assertThat(Files.readAllLines(Path.of("src/docs/internals/membership.md")))
+        assertThat(Files.readAllLines(Path.of("src/docs/internals/quarantine.md")))
                 .filteredOn(line -> line.startsWith("| " + inWords(duty)))
                 .singleElement()
                 .asString()

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Schedules of watches that random seeds meet too rarely, in the order of the rules of the package {@code replication.watch}. */
+/** Schedules of watches that random seeds meet too rarely, in the order of the rules in {@code internals/watches.md}. */
 @Tag("long")
 class WatchSchedulesTest {
     private static final String KEY = "a/key";
