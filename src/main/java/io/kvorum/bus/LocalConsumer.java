@@ -22,7 +22,9 @@ public final class LocalConsumer implements Bus.Registration {
     private final Handler<Message<Object>> handler;
     private final BiConsumer<Message<Object>, KvorumException> refuse;
     private final MessageConsumer<Object> consumer;
+    /** The thread of the context's event loop; null until the first task has run there. */
     private volatile Thread loop;
+
     private volatile boolean isRegistered = true;
 
     /**

@@ -37,8 +37,11 @@ public sealed interface StorageMessages {
     /**
      * Creates a new version of a key, with a new dot and timestamp. Completes at once, before the write is on disk.
      *
+     * @param value the value to store; null writes a tombstone
+     * @param context the versions that the client has seen; null if it sent no context
      * @param attributes the value's attributes
-     * @param expiry when the value expires, or null if the client did not say
+     * @param expiry when the value expires, or null if the client set no expiry
+     * @param window the range in which the timestamp must lie
      */
     public record Write(
             String key, Value value, ContextToken context, Attributes attributes, Expiry expiry, Window window)
@@ -135,8 +138,7 @@ public sealed interface StorageMessages {
     /**
      * The result of fetching one key.
      *
-     * @param record null if this node does not know the key, holds the same record as the requester, or put the record
-     *     off
+     * @param record null if this node does not know the key, holds the same record as the requester, or omitted the record
      * @param same whether this node holds the same record as the requester
      * @param putOff whether the record was skipped because the size limit was reached
      */

@@ -57,7 +57,10 @@ public final class VertxBus implements Bus {
     /** The sentinel of a circular linked list of the requests that are awaiting a response. */
     private final Delivery open = new Delivery(null, null, Long.MAX_VALUE);
 
+    /** The number of sweeps so far, which is the clock for timeouts. Guarded by {@code this}. */
     private long sweeps;
+
+    /** Whether the next sweep's timer is set. Guarded by {@code this}. */
     private boolean sweeping;
 
     /** Registers Kvorum's codec with the Vert.x instance, which any number of buses may share. */
@@ -74,13 +77,15 @@ public final class VertxBus implements Bus {
         }
     }
 
-    /** A request in flight. It stays in the list of open requests until it completes. */
+    /** A request in flight. It stays in the list of pending requests until it completes. */
     private final class Delivery {
         private final BusMessage<?> request;
         private final Promise<Object> answer = Promise.promise();
         private final Context asker;
         private final Thread askingThread = Thread.currentThread();
+        /** The number of the sweep at which the request times out. */
         private final long lastSweep;
+
         private Delivery before = this;
         private Delivery after = this;
 
@@ -240,6 +245,7 @@ public final class VertxBus implements Bus {
     }
 
     private synchronized Delivery opened(BusMessage<?> request, long timeoutMillis) {
+        // Add one sweep to round up, and another because the next sweep may be imminent.
         long lastSweep = sweeps + timeoutMillis / SWEEP_MILLIS + 2;
         Delivery delivery = new Delivery(request, vertx.getOrCreateContext(), lastSweep);
         delivery.before = open.before;
@@ -253,7 +259,7 @@ public final class VertxBus implements Bus {
         return delivery;
     }
 
-    /** Unlinks a request from the list of open ones. Idempotent. */
+    /** Unlinks a request from the list of pending ones. Idempotent. */
     private synchronized void close(Delivery delivery) {
         delivery.before.after = delivery.after;
         delivery.after.before = delivery.before;
@@ -263,7 +269,7 @@ public final class VertxBus implements Bus {
 
     /**
      * Fails the requests that have timed out. Only a stuck handler lets that happen, so a coarse periodic scan of all
-     * open requests is enough.
+     * pending requests is enough.
      */
     private void sweep() {
         List<Delivery> late = new ArrayList<>();

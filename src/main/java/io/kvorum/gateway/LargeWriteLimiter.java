@@ -24,7 +24,10 @@ final class LargeWriteLimiter {
 
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
+    /** The total size of the running writes that still count against the limit. */
     private long inside;
+
+    /** Guards {@link #letIn} against reentrant calls. */
     private boolean lettingIn;
 
     LargeWriteLimiter(Scheduler scheduler) {

@@ -34,8 +34,12 @@ final class AccessLog {
     /** The maximum length of a logged key, equal to the default limit on keys. */
     private static final int MAX_KEY = 1_024;
 
+    /** Which requests are logged. */
     private final RequestLog which;
+
+    /** Which requests are logged with their key. */
     private final RequestLog keys;
+
     private final SlowRequests slow;
 
     AccessLog(LogConfig config, Clock clock) {

@@ -59,8 +59,12 @@ final class ApiRouter implements Handler<HttpServerRequest> {
     private final Exchanges exchanges;
     private final Router router;
     private final List<ApiPath> paths = new ArrayList<>();
+    /** The paths that end in a key. They bypass the Vert.x Web router, which would normalize the key. */
     private final List<ApiPath> keyed = new ArrayList<>();
+
+    /** The entry under which requests that match no path are logged and counted. */
     private final ApiPath unknown;
+
     private final ApiPath all;
     private final ConsoleRoutes console;
     private final ApiPath consolePath;

@@ -38,7 +38,9 @@ final class Exchanges {
      */
     static final int CLIENT_GONE = 499;
 
+    /** How long the server still counts as busy after a response. */
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** How long the rest of a refused request may take to arrive before the connection is closed. */
     private static final long REST_SECONDS = 5;
 
@@ -57,6 +59,7 @@ final class Exchanges {
     private final PauseDetector pauses;
     private final RequestIds ids = new RequestIds();
     private final AnswerDate date;
+    /** When the server last responded to a client or a forwarding node. */
     private long lastAnswerNanos;
 
     /**
@@ -155,7 +158,10 @@ final class Exchanges {
 
     private Future<Answer> begin(ApiPath path, HttpServerRequest request, ServerExchange exchange) {
         boolean isForNodes = path.audience() == Audience.NODES;
-        boolean isWelcomePage = !isForNodes && guard.pages().welcome(request);
+        boolean isWelcomePage = !isForNodes && guard.pages().hasAllowedOrigin(request);
+        if (isWelcomePage) {
+            WebPages.addCorsHeaders(request);
+        }
         if (isWelcomePage && WebPages.asksBeforehand(request)) {
             guard.requireWay(request);
             WebPages.allow(request, path.methods());

@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import java.util.Optional;
 import io.kvorum.access.Caller;
 import io.kvorum.cluster.Sickness;
 import io.kvorum.failure.FailureCode;
@@ -71,22 +72,26 @@ final class ServerExchange implements Exchange {
     private final ApiPath path;
     private final String requestId;
     private final long startNanos;
-    /** When the request had arrived, including its body if it came from a client. */
+    /** When the request finished arriving, including the body of a client request. Deadlines count from here. */
     private long completeNanos;
 
     /**
-     * When the head was read or, for a streamed batch, the latest lines, so that such a batch can continue after a
-     * process pause.
+     * When the request head was read. A streamed batch updates this whenever more lines arrive, so that a process pause
+     * does not abandon the items that are read after it.
      */
     private long readNanos;
     /** The shortest timeout that the client gave the request. */
     private long givenMillis = Long.MAX_VALUE;
 
+    /** Whether the request passed admission control. Only then do its bodies count against the memory budget. */
     private boolean counted;
+
     /** The memory reserved for the request's body, in bytes. */
     private long memory;
 
+    /** Whether the body's memory has been released, after which no more is reserved. */
     private boolean released;
+
     /** The wait times of the request's reads and writes; null until the first is timed. */
     private Waits.Longest waits;
 
@@ -98,14 +103,18 @@ final class ServerExchange implements Exchange {
     /** The time until the request began waiting as a watch or long poll; negative if it has not. */
     private long untilFollowingNanos = -1;
 
+    /** The failure to report in the log and metrics; null until one occurs. */
     private KvorumException problem;
+
     /** The last refusal that was passed to the audit trail. */
     private KvorumException audited;
 
     /** Null unless {@link #hasItems} is true. */
     private FailedItems failedItems;
 
+    /** Whether sending has begun. Only the first response is sent. */
     private boolean ended;
+
     /** Whether the whole response has been sent, or never will be. */
     private boolean finished;
 
@@ -264,7 +273,7 @@ final class ServerExchange implements Exchange {
         BodyReader reader = bodyReader(limit);
         Future<byte[]> body = visit.checked(reader.read());
         Scheduler.Cancellable watch = owner.uploads().add(reader);
-        return body.onComplete(ended -> watch.cancel()).compose(complete -> {
+        return body.onComplete(done -> watch.cancel()).compose(complete -> {
             completeNanos = owner.nanoTime();
             return pollForHangUp(completeNanos).map(complete);
         });
@@ -279,7 +288,7 @@ final class ServerExchange implements Exchange {
                         remainingMillis(deadlineNanos),
                         () -> reader.giveUp(
                                 FailureCode.DEADLINE_EXPIRED, "The request timed out before its body was complete"));
-        body.onComplete(ended -> alarm.cancel());
+        body.onComplete(done -> alarm.cancel());
         return PeerCalls.isForward(pattern())
                 ? body.compose(complete -> pollForHangUp(owner.nanoTime()).map(complete))
                 : body;
@@ -305,9 +314,9 @@ final class ServerExchange implements Exchange {
         long since = readNanos;
         return () -> {
             if (client.hasHungUp()) {
-                return "The client closed the connection";
+                return Optional.of("The client closed the connection");
             }
-            return pauses.hasDelayed(since, timeoutMillis) ? "The node's process was paused for too long" : null;
+            return pauses.hasDelayed(since, timeoutMillis) ? Optional.of("The node's process was paused for too long") : Optional.empty();
         };
     }
 

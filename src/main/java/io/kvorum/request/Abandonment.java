@@ -1,5 +1,6 @@
 package io.kvorum.request;
 
+import java.util.Optional;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.port.Clock;
@@ -11,21 +12,25 @@ import io.kvorum.port.Clock;
 @FunctionalInterface
 public interface Abandonment {
     /** Used when the node cannot observe the caller. */
-    Abandonment NEVER = () -> null;
+    Abandonment NEVER = Optional::empty;
 
-    /** Why the write counts as abandoned; null while its caller is waiting. */
-    String reason();
+    /** Why the write counts as abandoned; empty while its caller is waiting. */
+    Optional<String> reason();
 
-    /** Throws DEADLINE_EXPIRED if the write is abandoned. That failure is definite, so no replica may have the write yet. */
+    default boolean isAbandoned() {
+        return reason().isPresent();
+    }
+
+    /** Throws DEADLINE_EXPIRED if the write is abandoned. That failure is definite, so call this only before any replica has the write. */
     default void check() {
-        String reason = reason();
-        if (reason != null) {
-            throw new KvorumException(FailureCode.DEADLINE_EXPIRED, reason + ", so the write was not applied");
+        Optional<String> reason = reason();
+        if (reason.isPresent()) {
+            throw new KvorumException(FailureCode.DEADLINE_EXPIRED, reason.get() + ", so the write was not applied");
         }
     }
 
     /** Also counts the write as abandoned after its deadline. */
     default Abandonment orAfter(long deadlineNanos, Clock clock) {
-        return () -> clock.nanoTime() - deadlineNanos > 0 ? "The request timed out" : reason();
+        return () -> clock.nanoTime() - deadlineNanos > 0 ? Optional.of("The request timed out") : reason();
     }
 }

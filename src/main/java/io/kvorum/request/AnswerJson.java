@@ -22,14 +22,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * Encodes the answers to reads and writes as JSON, for both HTTP and the event bus:
+ * Encodes the responses to reads and writes as JSON, for both HTTP and the event bus:
  *
  * <pre>{"key","value" | "valueBase64",["contentType"],["expires"],"clock":{actor:n},"timestamp","context","replicas":{"n","required",
  * "asked","answered" | "acked","answeredBy" | "ackedBy","strict"}}</pre>
  *
- * <p>The event bus and batches have no headers, so there an answer with one value also has the member {@code etag}.
+ * <p>The event bus and batches have no headers, so there a response with one value also has the field {@code etag}.
  *
- * <p>A context covers all of a key's siblings, so an answer that includes one lists them all in {@code siblings} instead of {@code value}.
+ * <p>A context covers all of a key's siblings, so a response that includes one lists them all in {@code siblings} instead of {@code value}.
  * Otherwise a client could replace a sibling that it never saw.
  */
 public final class AnswerJson {
@@ -43,13 +43,13 @@ public final class AnswerJson {
     private static final byte[] REPLICAS = ascii(",\"replicas\":");
     private static final byte[] END = ascii("}\n");
 
-    /** The size of a typical answer without its key and value. */
+    /** The size of a typical response without its key and value. */
     private static final int ENVELOPE = 448;
 
     private static final String ANSWERED = "answered";
     private static final String ACKED = "acked";
 
-    /** Caches the encoded quorum result, which rarely varies and makes up a third of an answer. */
+    /** Caches the encoded quorum result, which rarely varies and makes up a third of a response. */
     private static final Map<Shown, byte[]> EVIDENCE = new ConcurrentHashMap<>();
 
     private static final int MAX_EVIDENCE = 1_000;
@@ -105,13 +105,13 @@ public final class AnswerJson {
     /**
      * Encodes a read that found one or more values.
      *
-     * @param context the context token of the answer's state
+     * @param context the context token of the response's state
      */
     public static byte[] found(ReadAnswer answer, String context) {
         return found(answer, context, null);
     }
 
-    /** As {@link #found}, with the member {@code etag}. */
+    /** As {@link #found}, with the field {@code etag}. */
     public static byte[] foundWithETag(ReadAnswer answer, String context) {
         return found(answer, context, etagOrNull(answer.versioned()));
     }
@@ -211,26 +211,26 @@ public final class AnswerJson {
     }
 
     /**
-     * A write that succeeded.
+     * Encodes a successful write.
      *
-     * @param context the token of the answer's state
-     * @param returnBody whether the value is wanted back
+     * @param context the token of the response's state
+     * @param returnBody whether to include the value
      */
     public static byte[] written(WriteAnswer answer, String context, boolean returnBody) {
         return write(answer, context, null, returnBody, false);
     }
 
-    /** As {@link #written}, with the member {@code etag}. */
+    /** As {@link #written}, with the field {@code etag}. */
     public static byte[] writtenWithETag(WriteAnswer answer, String context, boolean returnBody) {
         return write(answer, context, etagOrNull(answer.versioned()), returnBody, false);
     }
 
-    /** A delete that succeeded. */
+    /** Encodes a successful delete. */
     public static byte[] deleted(WriteAnswer answer, String context) {
         return write(answer, context, null, false, true);
     }
 
-    /** A take that succeeded: a delete with the value that it deleted. */
+    /** Encodes a successful take, including the value that it deleted. */
     public static byte[] taken(WriteAnswer answer, String context) {
         return write(answer, context, null, true, true);
     }
@@ -268,7 +268,7 @@ public final class AnswerJson {
         return json;
     }
 
-    /** Opens an object with its member {@code key}. */
+    /** Opens an object with its field {@code key}. */
     static void putKey(FastJson json, String key) {
         putText(json, KEY, key);
     }
@@ -300,7 +300,7 @@ public final class AnswerJson {
         json.put(']');
     }
 
-    /** Writes the member {@code expires} if the value has an expiry time. */
+    /** Writes the field {@code expires} if the value has an expiry time. */
     static void putExpires(FastJson json, long millis) {
         if (millis != Expiry.NEVER_MILLIS) {
             putText(json, EXPIRES, ExpiryText.moment(millis));
@@ -313,7 +313,7 @@ public final class AnswerJson {
         json.put('}');
     }
 
-    /** Writes the member {@code timestamp}, with a leading comma. */
+    /** Writes the field {@code timestamp}, with a leading comma. */
     static void putTimestamp(FastJson json, HybridTimestamp timestamp) {
         json.put(TIMESTAMP);
         FastLineWriter.putTimestamp(json, timestamp);

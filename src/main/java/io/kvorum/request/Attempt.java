@@ -10,9 +10,9 @@ import java.util.function.Function;
 /**
  * The fields that describe one attempt of a write with an id.
  *
- * @param done the client has finished all its calls to the key whose ids have timestamps up to this one; null if not given
+ * @param done a watermark: the client has finished every write of the key whose id is no later than this; null if not given
  * @param first whether no other attempt had been sent before this one
- * @param window the time range in which the attempt may apply; null if even a plain write must run as a round
+ * @param window the time range in which the attempt may apply; null if even a plain write must run as a Paxos round
  */
 public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window window) {
     /** The response header with the cluster's time, in milliseconds since 1970. Only a node that accepts ids sends it. */
@@ -80,7 +80,7 @@ public record Attempt(WriteId id, HybridTimestamp done, boolean first, Window wi
         return window == null ? id.birth() : window.from();
     }
 
-    /** Whether the attempt may write without a round although an earlier one may have been applied. */
+    /** Whether this is a retry that may write without Paxos, although an earlier attempt may have been applied. */
     public boolean isPlainRepeat() {
         return window != null && !first;
     }

@@ -48,7 +48,7 @@ public record ETags(List<String> tags) {
     /**
      * Reads {@code If-Match}. Quotes may be missing, because shells remove them.
      *
-     * @throws KvorumException INVALID_REQUEST when the text is malformed or names nothing
+     * @throws KvorumException INVALID_REQUEST when the text is malformed or empty
      */
     public static ETags ofIfMatch(String text) {
         return parse("If-Match", text, true);

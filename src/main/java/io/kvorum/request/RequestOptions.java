@@ -15,28 +15,28 @@ public final class RequestOptions {
     private static final int USUAL_FIELDS = 4;
 
     /** Alternating fields and values. There are so few that a linear search is cheaper than building a map. */
-    private final Object[] said;
+    private final Object[] entries;
 
     /** An option's unparsed text. */
     private record Text(String text) {}
 
-    private RequestOptions(Object... said) {
-        this.said = said;
+    private RequestOptions(Object... entries) {
+        this.entries = entries;
     }
 
     /**
      * Parses the options from one place in a request.
      *
      * @param fields the fields allowed there. One that does not apply to the operation is validated and then dropped
-     * @param said returns a field's raw value, or null if it is absent
+     * @param rawValues returns a field's raw value, or null if it is absent
      * @throws io.kvorum.failure.KvorumException if an option is invalid
      */
     public static RequestOptions read(
-            Operation operation, String key, List<RequestField<?>> fields, Function<RequestField<?>, Object> said) {
-        Object[] all = NONE.said;
+            Operation operation, String key, List<RequestField<?>> fields, Function<RequestField<?>, Object> rawValues) {
+        Object[] all = NONE.entries;
         int length = 0;
         for (RequestField<?> field : fields) {
-            Object found = said.apply(field);
+            Object found = rawValues.apply(field);
             if (found != null) {
                 field.requireAllowedOn(operation);
                 Object value = field.read(key, found);
@@ -53,9 +53,9 @@ public final class RequestOptions {
     /** The option's value, or null if it is not set. */
     @SuppressWarnings("unchecked") // each value is stored with the field that parsed it
     public <T> T get(RequestField<T> field) {
-        for (int i = 0; i < said.length; i += 2) {
-            if (said[i] == field) {
-                return (T) said[i + 1];
+        for (int i = 0; i < entries.length; i += 2) {
+            if (entries[i] == field) {
+                return (T) entries[i + 1];
             }
         }
         return null;
@@ -67,7 +67,7 @@ public final class RequestOptions {
     }
 
     public boolean isEmpty() {
-        return said.length == 0;
+        return entries.length == 0;
     }
 
     /** Whether the flag is present and true. */
@@ -78,8 +78,8 @@ public final class RequestOptions {
     /** The level that all members must have reached before a request may use these options. */
     public Level level() {
         Level level = Level.RELEASED;
-        for (int i = 0; i < said.length; i += 2) {
-            Level since = ((RequestField<?>) said[i]).since();
+        for (int i = 0; i < entries.length; i += 2) {
+            Level since = ((RequestField<?>) entries[i]).since();
             level = since.compareTo(level) > 0 ? since : level;
         }
         return level;
@@ -101,9 +101,9 @@ public final class RequestOptions {
     /** The options encoded for a request for this key, in insertion order. */
     public Map<RequestField<?>, Object> written(String key) {
         Map<RequestField<?>, Object> written = new LinkedHashMap<>();
-        for (int i = 0; i < said.length; i += 2) {
-            RequestField<?> field = (RequestField<?>) said[i];
-            written.put(field, said[i + 1] instanceof Text spelt ? spelt.text() : field.write(key, this));
+        for (int i = 0; i < entries.length; i += 2) {
+            RequestField<?> field = (RequestField<?>) entries[i];
+            written.put(field, entries[i + 1] instanceof Text spelt ? spelt.text() : field.write(key, this));
         }
         return written;
     }
@@ -111,8 +111,8 @@ public final class RequestOptions {
     /** A copy without this option. */
     public RequestOptions without(RequestField<?> field) {
         RequestOptions left = NONE;
-        for (int i = 0; i < said.length; i += 2) {
-            left = said[i] == field ? left : left.put(said[i], said[i + 1]);
+        for (int i = 0; i < entries.length; i += 2) {
+            left = entries[i] == field ? left : left.put(entries[i], entries[i + 1]);
         }
         return left;
     }
@@ -123,18 +123,18 @@ public final class RequestOptions {
             return others;
         }
         RequestOptions all = this;
-        for (int i = 0; i < others.said.length; i += 2) {
-            all = all.put(others.said[i], others.said[i + 1]);
+        for (int i = 0; i < others.entries.length; i += 2) {
+            all = all.put(others.entries[i], others.entries[i + 1]);
         }
         return all;
     }
 
     private RequestOptions put(Object field, Object value) {
         int at = 0;
-        while (at < said.length && said[at] != field) {
+        while (at < entries.length && entries[at] != field) {
             at += 2;
         }
-        Object[] all = Arrays.copyOf(said, Math.max(said.length, at + 2));
+        Object[] all = Arrays.copyOf(entries, Math.max(entries.length, at + 2));
         all[at] = field;
         all[at + 1] = value;
         return new RequestOptions(all);
@@ -142,19 +142,19 @@ public final class RequestOptions {
 
     private Map<Object, Object> asMap() {
         Map<Object, Object> map = new LinkedHashMap<>();
-        for (int i = 0; i < said.length; i += 2) {
-            map.put(said[i], said[i + 1]);
+        for (int i = 0; i < entries.length; i += 2) {
+            map.put(entries[i], entries[i + 1]);
         }
         return map;
     }
 
     @Override
     public boolean equals(Object o) {
-        if (!(o instanceof RequestOptions other) || said.length != other.said.length) {
+        if (!(o instanceof RequestOptions other) || entries.length != other.entries.length) {
             return false;
         }
-        for (int i = 0; i < said.length; i += 2) {
-            if (!said[i + 1].equals(other.get((RequestField<?>) said[i]))) {
+        for (int i = 0; i < entries.length; i += 2) {
+            if (!entries[i + 1].equals(other.get((RequestField<?>) entries[i]))) {
                 return false;
             }
         }

@@ -30,7 +30,7 @@ public final class RequestRules {
     /** The longest that a read may wait for a change. Proxies give up on a request that is silent for much longer. */
     public static final long MAX_WAIT_MILLIS = 60_000;
 
-    /** How long to keep waiting after a request's deadline, because its own answer is more informative than a timeout. */
+    /** How long to keep waiting after a request's deadline, because its own response is more informative than a timeout. */
     private static final long GRACE_MILLIS = 250;
 
     private static final int MAX_CONTENT_TYPE = 255;
@@ -102,7 +102,7 @@ public final class RequestRules {
     }
 
     /**
-     * The value of {@code {"value"}} or {@code {"valueBase64"}}, with {@code "contentType"} where it is text or bytes.
+     * Parses the value in the field {@code value} or {@code valueBase64}. Text and binary values may have a {@code contentType}.
      *
      * @throws KvorumException INVALID_REQUEST or TOO_LARGE
      */
@@ -187,7 +187,7 @@ public final class RequestRules {
     }
 
     /**
-     * A context token for this key.
+     * Decodes a context token, which must belong to this key.
      *
      * @return null when the token is null
      * @throws KvorumException INVALID_CONTEXT

@@ -5,7 +5,7 @@ import io.kvorum.json.fast.FastJson;
 import io.kvorum.version.Value;
 import java.nio.charset.StandardCharsets;
 
-/** Writes a value into an open JSON object, as the members {@code value} or {@code valueBase64}, and {@code contentType}. */
+/** Writes a value into an open JSON object, as the fields {@code value} or {@code valueBase64}, and {@code contentType}. */
 public final class ValueJson {
     private static final byte[] DOCUMENT = "\"value\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] TEXT = "\"value\":\"".getBytes(StandardCharsets.US_ASCII);
@@ -18,7 +18,7 @@ public final class ValueJson {
         return value == null ? 0 : value.isJson() ? value.bytes().length : FastJson.capacityFor(value.bytes().length);
     }
 
-    /** Writes a value for an answer, in which any valid UTF-8 is sent as text. */
+    /** Writes a value for a response, in which any valid UTF-8 is sent as text. */
     public static void putInAnswer(FastJson json, Value value) {
         byte[] bytes = value.bytes();
         json.putComma();
@@ -33,7 +33,7 @@ public final class ValueJson {
     }
 
     /**
-     * Like {@link #putInAnswer}, but replaces the line breaks in a JSON value with spaces. Its exact text then goes in the member
+     * Like {@link #putInAnswer}, but replaces the line breaks in a JSON value with spaces. Its exact text then goes in the field
      * {@code spelling}.
      */
     static void putOnOneLine(FastJson json, Value value) {

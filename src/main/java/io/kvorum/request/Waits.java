@@ -28,6 +28,7 @@ public final class Waits {
     /** The longest wait for each cause among the reads and writes of one client request. Thread-safe. */
     public static final class Longest {
         private final Clock clock;
+        /** The maximum for each cause, by ordinal; null until a read or write has finished. */
         private long[] nanos;
 
         public Longest(Clock clock) {
@@ -57,8 +58,13 @@ public final class Waits {
 
     private final Longest longest;
     private final long[] nanos = new long[CAUSES];
+    /** The cause of the current wait; null if the request is not waiting. */
     private Cause cause;
+
+    /** When the current wait began. */
     private long sinceNanos;
+
+    /** Whether timing has stopped. Always true for {@link #NONE}. */
     private boolean isOver;
 
     private Waits(Longest longest) {

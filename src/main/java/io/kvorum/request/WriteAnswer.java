@@ -16,7 +16,7 @@ import java.util.List;
  * @param timestamp the write's own timestamp
  */
 public record WriteAnswer(String key, Versioned versioned, HybridTimestamp timestamp, QuorumResult quorumResult) {
-    /** The answer for a write that a later one has already replaced. It shows its own value, with an ETag that never matches. */
+    /** The response for a write that a later one has already replaced. It shows its own value, with an ETag that never matches. */
     public static WriteAnswer replacedAtOnce(
             String key,
             Value valueOrNull,
@@ -27,7 +27,7 @@ public record WriteAnswer(String key, Versioned versioned, HybridTimestamp times
         return new WriteAnswer(key, Versioned.of(VectorClock.of(Dot.NONE), List.of(own)), timestamp, quorumResult);
     }
 
-    /** This answer as a client sees it at the given time; see {@link Versioned#shownAt}. */
+    /** This response as a client sees it at the given time; see {@link Versioned#shownAt}. */
     public WriteAnswer shownAt(long nowMillis) {
         return versioned.hasExpired(nowMillis)
                 ? new WriteAnswer(key, versioned.shownAt(nowMillis), timestamp, quorumResult)

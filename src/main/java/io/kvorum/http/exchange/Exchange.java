@@ -152,7 +152,7 @@ public interface Exchange {
         return Waits.NONE;
     }
 
-    /** For the log: {@code " trace=ID"} if the request has a valid {@code traceparent}, and else nothing. */
+    /** The log field {@code " trace=ID"}, or an empty string if the request has no valid {@code traceparent}. */
     default String traceField() {
         String id = TraceParent.traceId(header(TraceParent.HEADER));
         return id == null ? "" : " trace=" + id;

@@ -27,9 +27,9 @@ public final class QueryParameters {
     /**
      * Parses a query string.
      *
-     * @param query raw, null when there is none
+     * @param query the undecoded query string; null if there is none
      * @param accepted the names that the route knows
-     * @throws KvorumException INVALID_REQUEST when another is given, or one twice, or the encoding is malformed
+     * @throws KvorumException INVALID_REQUEST if a parameter is unknown or duplicated, or the encoding is malformed
      */
     public static QueryParameters parse(String query, List<String> accepted) {
         if (query == null || query.isEmpty()) {
@@ -60,7 +60,7 @@ public final class QueryParameters {
     /**
      * Whether a query sets this flag, whatever else it holds.
      *
-     * @param query raw, null when there is none
+     * @param query the undecoded query string; null if there is none
      */
     public static boolean hasFlag(String query, RequestField<Boolean> flag) {
         if (query == null || (!query.contains(flag.name()) && query.indexOf('%') < 0)) {

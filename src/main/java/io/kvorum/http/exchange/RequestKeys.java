@@ -16,7 +16,7 @@ public final class RequestKeys {
      * Percent-decodes and validates a key.
      *
      * @param raw what follows the prefix, without the query
-     * @throws KvorumException INVALID_KEY when it stands for no valid key
+     * @throws KvorumException INVALID_KEY if it does not decode to a valid key
      */
     public static String decode(String raw, RequestRules rules) {
         try {

@@ -1,5 +1,6 @@
 package io.kvorum.http.guard;
 
+import java.util.Optional;
 import io.kvorum.access.Caller;
 import io.kvorum.access.Certified;
 import io.kvorum.cluster.Topology;
@@ -87,11 +88,11 @@ public final class Guard {
         if (signer != null && need.isForNodes()) {
             return Caller.node(signer);
         }
-        String objection = null;
+        Optional<String> objection = Optional.empty();
         if (certified != null && need.isForNodes()) {
             String id = proof.claimedId(certified, request.getHeader(InternalHeaders.NODE));
-            objection = proof.objection(certified, id, state, need).orElse(null);
-            if (objection == null) {
+            objection = proof.objection(certified, id, state, need);
+            if (objection.isEmpty()) {
                 return Caller.node(id);
             }
         }
@@ -105,13 +106,13 @@ public final class Guard {
                         need)
                 : null;
         if (account != null) {
-            if (isForNodesOnly && objection != null) {
-                throw new KvorumException(FailureCode.FORBIDDEN, objection, Map.of("right", need.right()));
+            if (isForNodesOnly && objection.isPresent()) {
+                throw new KvorumException(FailureCode.FORBIDDEN, objection.get(), Map.of("right", need.right()));
             }
             return account;
         }
         if (!control.acceptAnonymous(need)) {
-            throw need.unauthenticated(isForNodesOnly ? howToBeANode(objection) : howToLogIn(certified, state, need));
+            throw need.unauthenticated(isForNodesOnly ? objection.orElseGet(this::howToBeANode) : howToLogIn(certified, state, need));
         }
         return Caller.ANYBODY;
     }
@@ -140,11 +141,7 @@ public final class Guard {
         return certified;
     }
 
-    /** @param objection why the caller's certificate was rejected; null if it presented none */
-    private String howToBeANode(String objection) {
-        if (objection != null) {
-            return objection;
-        }
+    private String howToBeANode() {
         return control.hasAuthority()
                 ? "No node certificate was presented. Give all nodes the same access.clusterSecretFile,"
                         + " or use certificates from the cluster's CA. Each certificate must allow serverAuth"

@@ -31,7 +31,10 @@ public final class Visit {
     private final Guard guard;
     private final HttpServerRequest request;
     private Caller caller = Caller.NOBODY;
+    /** The route's access requirement; null before {@link #enter}. */
     private Need need;
+
+    /** The request's verified signature; null if it has none. */
     private SignedCall signed;
 
     public Visit(Guard guard, HttpServerRequest request) {

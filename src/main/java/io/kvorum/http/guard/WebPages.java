@@ -26,7 +26,9 @@ public final class WebPages {
     /** The node's own names, with those of {@code http.hosts}. */
     private final Set<String> hosts;
 
+    /** Whether {@code http.hosts} is set, which turns on the host check for the API. */
     private final boolean listsHosts;
+
     private final Set<String> origins;
 
     WebPages(HttpConfig config) {
@@ -85,22 +87,20 @@ public final class WebPages {
         return !hosts.contains(host(host)) && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
     }
 
-    /**
-     * Whether the request comes from an allowed origin. If so, sets the CORS headers that let the page read any
-     * response.
-     */
-    public boolean welcome(HttpServerRequest request) {
+    /** Whether the request comes from a page whose origin is in {@code http.origins}. */
+    public boolean hasAllowedOrigin(HttpServerRequest request) {
         String origin = origins.isEmpty() ? null : request.getHeader(HttpHeaders.ORIGIN);
-        if (origin == null || !origins.contains(origin)) {
-            return false;
-        }
+        return origin != null && origins.contains(origin);
+    }
+
+    /** Sets the CORS headers that let a page read the response. The request must {@linkplain #hasAllowedOrigin have an allowed origin}. */
+    public static void addCorsHeaders(HttpServerRequest request) {
         // Credentials are not allowed: a page must bring its own token, and cannot use its visitor's client
         // certificate.
         request.response()
-                .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)
+                .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, request.getHeader(HttpHeaders.ORIGIN))
                 .putHeader(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, "*")
                 .putHeader(HttpHeaders.VARY, "Origin");
-        return true;
     }
 
     /** Whether the request is a CORS preflight. */

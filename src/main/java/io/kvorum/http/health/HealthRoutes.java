@@ -99,7 +99,7 @@ public final class HealthRoutes {
             if (asked.failed()) {
                 throw ServingCheck.refusal("unreached", "The node is too busy to report which members it can reach");
             }
-            serving.require(reached(asked.result()), ofWrite.reason() != null);
+            serving.require(reached(asked.result()), ofWrite.isAbandoned());
             return Future.succeededFuture(Answer.json(SERVING));
         });
     }

@@ -61,6 +61,7 @@ public final class InternalRoutes {
     /** Receives the id of each node whose ping was answered; null for a caller that is not a node. */
     private final Consumer<String> pinged;
 
+    /** The handlers of the calls that do not map directly to one bus message. */
     private final Map<PeerCall<?, ?>, ApiHandler> byHand;
 
     public InternalRoutes(
@@ -274,8 +275,12 @@ public final class InternalRoutes {
     }
 
     private Future<Answer> topology(Exchange exchange) {
-        if (gate.isLookAtNewcomer(exchange)) {
-            return Future.succeededFuture(Answer.empty());
+        if (PeerGate.isSeedProbe(exchange)) {
+            gate.acceptSeedProbe(exchange);
+            if (!gate.isMemberOfAny()) {
+                // This node has no topology yet, so the headers are the whole response.
+                return Future.succeededFuture(Answer.empty());
+            }
         }
         long deadline = gate.enter(exchange, false);
         gate.tellPlacement(exchange);

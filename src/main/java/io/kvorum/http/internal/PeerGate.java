@@ -58,17 +58,23 @@ public final class PeerGate {
     private final Supplier<KvorumConfig> currentConfig;
     private final String node;
     private final String cluster;
+    /** The configured peers and join address. */
     private final ClusterConfig founding;
+
     private final Placement configured;
+    /** Whether {@code quorum.n} was set explicitly. */
     private final boolean isNGiven;
+
     private final long defaultMillis;
     private final long maxMillis;
     private final PublishedState published;
     private final String version = BuildVersion.read();
+    /** The topology that was last put in a response, kept to cache its header values; null until the node has one. */
     private Topology known;
+
     private String knownEpoch = "";
 
-    /** The id in the {@link #known} list; null if it has none. */
+    /** The cluster id in {@link #known}; null if it has none. */
     private String clusterId;
 
     /** The last level header that passed the check, cached because callers usually all send the same one. */
@@ -126,20 +132,19 @@ public final class PeerGate {
         tellIncarnations(exchange);
     }
 
-    /**
-     * Whether the call is a seed probe, which carries no incarnation, and this node has no cluster yet either. In that
-     * case the response headers say all there is to say.
-     */
-    boolean isLookAtNewcomer(Exchange exchange) {
-        if (exchange.header(NODE) == null || exchange.header(INCARNATION) != null) {
-            return false;
-        }
+    /** Whether the call comes from a node that is looking for its cluster. Such a call carries no incarnation. */
+    static boolean isSeedProbe(Exchange exchange) {
+        return exchange.header(NODE) != null && exchange.header(INCARNATION) == null;
+    }
+
+    /** Checks the headers of a seed probe, and adds those that the caller needs to join or found a cluster. */
+    void acceptSeedProbe(Exchange exchange) {
         greet(exchange, false);
         if (isMemberOfAny() || config().isConflictsGiven()) {
             exchange.putHeader(InternalHeaders.CONFLICTS, config().conflicts().configName());
         }
         if (isMemberOfAny()) {
-            return false;
+            return;
         }
         String caller = exchange.header(NODE);
         if (founding.join() == null
@@ -147,7 +152,6 @@ public final class PeerGate {
             exchange.putHeader(
                     InternalHeaders.FOUNDERS, Integer.toString(founding.peers().size() + 1));
         }
-        return true;
     }
 
     /** The configuration in force, which is final once a call has passed {@link #enter}. */
@@ -189,7 +193,8 @@ public final class PeerGate {
         return published.incarnations().ownText();
     }
 
-    private boolean isMemberOfAny() {
+    /** Whether this node belongs to a cluster, according to the topology that it last put in a response. */
+    boolean isMemberOfAny() {
         return known != null && !known.equals(Topology.NONE);
     }
 

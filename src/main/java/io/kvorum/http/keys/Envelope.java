@@ -75,7 +75,7 @@ enum Envelope {
         };
     }
 
-    /** Whether a body is valid JSON that does not even try to be an envelope. */
+    /** Whether a body is valid JSON without any sign of a value field. */
     private static boolean isBareDocument(byte[] body) {
         try {
             JsonShape.readAny("The body", "value", body);

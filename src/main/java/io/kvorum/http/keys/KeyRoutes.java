@@ -58,8 +58,13 @@ public final class KeyRoutes {
     private final WatchGateway watches;
     private final Admission admission;
     private final RequestRules rules;
+    /** The limit on a body that is the value itself. */
     private final int maxValue;
+
+    /** The limit on a JSON body, in which the value may be escaped or in base64. */
     private final int maxJson;
+
+    /** A longer context is sent only in the body. */
     private final int maxContextHeader;
 
     public KeyRoutes(

@@ -31,8 +31,13 @@ public final class BodyReader implements UploadTimeout.Upload {
     private final LongConsumer memory;
     private final Promise<byte[]> promise = Promise.promise();
     private byte[] collected = EMPTY;
+    /** The number of bytes received, which fill the start of the buffer. */
     private int length;
+
+    /** The Content-Length; 0 if the request has none. */
     private int declared;
+
+    /** The bytes reserved from the memory budget. */
     private long taken;
 
     /**

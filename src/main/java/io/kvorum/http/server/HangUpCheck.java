@@ -28,6 +28,7 @@ public final class HangUpCheck {
     /** The latest poll; null before the first write request. */
     private Future<Void> polled;
 
+    /** When the connection's previous write request was read. */
     private long lastNanos;
 
     private HangUpCheck(Channel channel) {

@@ -63,7 +63,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     private static final long TIMEOUT_MILLIS = 10_000;
 
-    /** Fewer records are looked up, in parallel, because a scan begins with a seek in every file of the table. */
+    /** Below this many keys, parallel lookups are faster, because a scan begins with a seek in every file of the table. */
     private static final int MIN_SCANNED_KEYS = 64;
 
     /** A scan passes about this many records in the time of one lookup. */
@@ -75,7 +75,9 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
     /** The home loop's instance, which is the only one that changes the actor. */
     private final OwnStorage ofHome;
 
+    /** Waits for a pending change of actor. A front loop does so through the home loop. */
     private final Supplier<Future<Void>> whenRenewed;
+
     /** A change of actor that storage has not yet confirmed, or null. */
     private volatile Future<Void> renewal;
 
@@ -113,7 +115,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.nanoTime()));
     }
 
-    /** See {@link Replicas#mint}. */
+    /** See {@link Replicas#mint}. A refusal by the read gate applies only if this node has a value for the key. */
     Future<Minted> mint(WriteRequest request) {
         KvorumException refusal = readGate.writeRefusal(request.key());
         return refusal == null

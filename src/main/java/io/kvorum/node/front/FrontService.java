@@ -101,22 +101,29 @@ public final class FrontService {
 
     private Future<ReadAnswer> read(CoordinatorMessages.Read read) {
         ReadRequest request = read.request();
-        if (request.isLinearizable() || !needsNoWait(request.options().level())) {
+        if (request.isLinearizable()) {
             return home.ask(read);
         }
+        service.members().startup().requireOpen();
+        if (!needsNoWait(request.options().level())) {
+            return home.ask(read);
+        }
+        // The clock may lose its majority during the read, and the home loop then decides whether to serve it.
         return coordinator.read(request).compose(answer -> hasTime() ? Future.succeededFuture(answer) : home.ask(read));
     }
 
     private Future<WriteAnswer> write(CoordinatorMessages.Write write) {
         WriteRequest request = write.request();
-        boolean isPlain = !request.needsPaxos()
-                && needsNoWait(request.level())
+        if (request.needsPaxos()) {
+            return home.ask(write);
+        }
+        service.members().startup().requireOpen();
+        boolean runsHere = needsNoWait(request.level())
                 && service.members().startup().isOver();
-        return isPlain ? coordinator.write(request) : home.ask(write);
+        return runsHere ? coordinator.write(request) : home.ask(write);
     }
 
     private boolean needsNoWait(Level level) {
-        service.members().startup().requireOpen();
         return service.members().levels().isReached(level) && hasTime();
     }
 

@@ -41,9 +41,9 @@ public final class StorageQueue {
     private final long maxWaitMillis;
     /** The heap held by requests that have no response yet. */
     private final AtomicLong bytes = new AtomicLong();
-    /** The number of pages of transfers among those requests. */
+    /** The number of transfer pages among those requests. */
     private final AtomicInteger pages = new AtomicInteger();
-    /** The requests that the store's thread has yet to be given. Used on the event loop. */
+    /** The requests that have not been handed to the store's thread yet. Used on the event loop. */
     private List<Waiting> arrivals = new ArrayList<>();
     /** The latest waiting request for each key. Used on the store's thread. */
     private final Map<String, Waiting> lastOfKey = new HashMap<>();
@@ -53,7 +53,9 @@ public final class StorageQueue {
         private final StorageDemand demand;
         private final long arrivedNanos;
         private final Promise<Object> answer = Promise.promise();
+        /** The next request in line for each of its keys. */
         private final List<Waiting> successors = new ArrayList<>();
+
         /**
          * What the request still waits for: one for its own prefetch, plus one for each key on which it has a
          * predecessor.
@@ -66,7 +68,7 @@ public final class StorageQueue {
             this.arrivedNanos = arrivedNanos;
         }
 
-        /** For a request that has exactly one key. */
+        /** The key of a request that has exactly one. */
         String key() {
             return demand.keys().get(0);
         }
@@ -161,7 +163,7 @@ public final class StorageQueue {
         afterPrefetch(then -> prefetcher.keys(waiting.demand.keys(), then), () -> removeObstacle(waiting));
     }
 
-    /** Goes on even if the prefetch throws, which would otherwise strand all requests that arrived with it. */
+    /** Continues even if the prefetch throws, which would otherwise strand all requests that arrived with it. */
     private static void afterPrefetch(Consumer<Runnable> prefetch, Runnable next) {
         Promise<Void> ended = Promise.promise();
         ended.future().onComplete(unused -> next.run());

@@ -180,7 +180,7 @@ final class ReceiptBatch implements Change {
             entry.failure = tooOld(entry, nowMillis);
         } else if (entry.mayBeWritten
                 && !entry.write.isRepeatable()
-                && request.abandonment().reason() != null) {
+                && request.abandonment().isAbandoned()) {
             // A caller without ids may have written the key again since, and a new ballot would put this write after
             // that one.
             entry.failure = new KvorumException(

@@ -432,11 +432,11 @@ class InternalRoutesTest {
             forwarder.write(RawHttp.request(
                     "POST", "/internal/coordinate", body, CLUSTER, "kvorum", "X-Kvorum-Deadline-Ms", "30000"));
             assertThat(forwarder.read().status()).isEqualTo(200);
-            assertThat(api.lastAsked(WriteRequest.class).abandonment().reason()).isNull();
+            assertThat(api.lastAsked(WriteRequest.class).abandonment().reason()).isEmpty();
         }
         WriteRequest request = api.lastAsked(WriteRequest.class);
         Awaitility.await()
-                .untilAsserted(() -> assertThat(request.abandonment().reason()).contains("closed the connection"));
+                .untilAsserted(() -> assertThat(request.abandonment().reason()).hasValue("The client closed the connection"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.kvorum.sim.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import io.kvorum.bus.CoordinatorMessages.Write;
 import io.kvorum.check.Asked;
 import io.kvorum.check.Told;
@@ -113,7 +114,7 @@ class FrozenNodeSchedulesTest {
         AtomicReference<String> abandoned = new AtomicReference<>();
         Script.Hold accepts = script.hold(Calls.WRITES, b, a, c);
         WriteRequest early = WriteRequest.put(Script.KEY, Value.text("early"), RequestOptions.NONE, b.clock().nanoTime() + 2_000_000_000L);
-        Future<?> write = b.process().request(new Write(early.unless(abandoned::get)), SimSettings.TIMEOUT_MILLIS);
+        Future<?> write = b.process().request(new Write(early.unless(() -> Optional.ofNullable(abandoned.get()))), SimSettings.TIMEOUT_MILLIS);
         script.pass(Script.MOVE_MILLIS);
         abandoned.set("The client closed the connection");
         Script.Hold toB = script.hold(Calls.ALL, a, b);

@@ -3,6 +3,7 @@ package io.kvorum.sim.watch;
 import static io.kvorum.sim.watch.WatchedWrites.How.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.CoordinatorMessages;
 import io.kvorum.cluster.NodeHealth.Diagnosis;
@@ -143,7 +144,7 @@ class SickNodeSchedulesTest {
         start(3, diskPercent);
         AtomicReference<String> reason = new AtomicReference<>();
         WriteRequest late = WriteRequest.put("order", Value.text("pending"), RequestOptions.NONE, deadline());
-        Future<?> write = begin(new CoordinatorMessages.Write(late.unless(reason::get)));
+        Future<?> write = begin(new CoordinatorMessages.Write(late.unless(() -> Optional.ofNullable(reason.get()))));
         reason.set("The caller has left");
         script.until("the response", write::isComplete);
 
