@@ -1,5 +1,7 @@
 package io.kvorum.protocol;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -26,11 +28,11 @@ class ReplicateCodecTest {
 
     @Test
     void a_store_succeeds_or_is_definitely_refused_only_by_the_exact_line() {
-        assertThat(stored("{\"ok\":true}")).isNull();
-        assertThat(stored("{\"ok\":false,\"code\":\"clock_skew\",\"detail\":\"late\"}"))
+        assertSucceeded(decodeResult("{\"ok\":true}"));
+        assertThat(failureCode("{\"ok\":false,\"code\":\"clock_skew\",\"detail\":\"late\"}"))
                 .isEqualTo(FailureCode.CLOCK_SKEW);
-        assertThat(stored("{\"ok\":false}")).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
-        assertThat(stored("{\"ok\":false,\"code\":\"of_tomorrow\"}")).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(failureCode("{\"ok\":false}")).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(failureCode("{\"ok\":false,\"code\":\"of_tomorrow\"}")).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
     }
 
     @ParameterizedTest
@@ -48,13 +50,14 @@ class ReplicateCodecTest {
                 ""
             })
     void after_any_other_line_nobody_knows_whether_it_was_stored(String line) {
-        assertThat(stored(line)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(failureCode(line)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
     }
 
-    /** How a store failed; null when it did not. */
-    private static FailureCode stored(String line) {
-        Future<Void> result =
-                ReplicateCodec.decodeAnswer(Buffer.buffer(line + "\n"), 1).get(0);
-        return result.succeeded() ? null : ((KvorumException) result.cause()).code();
+    private static Future<Void> decodeResult(String line) {
+        return ReplicateCodec.decodeAnswer(Buffer.buffer(line + "\n"), 1).get(0);
+    }
+
+    private static FailureCode failureCode(String line) {
+        return ((KvorumException) assertFailed(decodeResult(line))).code();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.check.History;
@@ -197,7 +198,7 @@ class RandomFaultsTest {
             QuorumLevel every = QuorumLevel.of(cluster.replicas(key).size());
             Future<ReadAnswer> read =
                     cluster.await(cluster.read(cluster.members().get(0), key, every));
-            assertThat(read.cause()).as("a read of all replicas of " + key).isNull();
+            assertSucceeded(read, "a read of all replicas of " + key);
             cluster.time().advance(REST_MILLIS);
             Map<String, Record> held = cluster.replicas(key);
             assertThat(held.values().stream().distinct())

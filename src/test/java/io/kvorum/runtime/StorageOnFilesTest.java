@@ -1,5 +1,6 @@
 package io.kvorum.runtime;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Scheduler;
@@ -7,6 +8,7 @@ import io.kvorum.storage.EngineType;
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.StorageListener;
 import io.kvorum.storage.StoragePorts;
+import io.kvorum.storage.StorageRig;
 import io.kvorum.storage.StorageSettings;
 import io.kvorum.storage.engine.StorageEngine;
 import io.kvorum.storage.table.MemorySettings;
@@ -21,6 +23,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -100,16 +103,16 @@ class StorageOnFilesTest {
     }
 
     private void writeAll(StorageEngine engine, int count, String value) {
-        Throwable failure = onLoop(result -> {
+        Future<Void> durable = onLoop(result -> {
             long last = 0;
             for (int i = 0; i < count; i++) {
                 last = engine.appender()
                         .write("key" + i, Value.text(value + i), null, Attributes.NONE, null, Window.ANY)
                         .sequence();
             }
-            engine.appender().whenDurable(last, result::complete);
+            engine.appender().whenDurable(last, failure -> result.complete(StorageRig.outcomeOf(failure)));
         });
-        assertThat(failure).isNull();
+        assertSucceeded(durable);
     }
 
     private String value(StorageEngine engine, String key) {
@@ -125,10 +128,10 @@ class StorageOnFilesTest {
             StorageEngine engine = open(disk);
             actor = engine.actor();
             writeAll(engine, 3000, "first");
-            Throwable unclean = onLoop(result -> {
-                engine.close(result::complete);
+            Future<Void> shutdown = onLoop(result -> {
+                engine.close(failure -> result.complete(StorageRig.outcomeOf(failure)));
             });
-            assertThat(unclean).isNull();
+            assertSucceeded(shutdown);
             assertThat(disk.list()).contains("clean.json", "snapshot.json");
         }
         try (FileDisk disk = FileDisk.open(directory)) {

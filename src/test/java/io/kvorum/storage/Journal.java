@@ -11,6 +11,7 @@ import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Dot;
 import io.kvorum.version.Record;
 import io.kvorum.version.Sibling;
+import io.vertx.core.AsyncResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -103,19 +104,19 @@ public final class Journal {
         waiting.add(record);
     }
 
-    void settled(Record record, Throwable failure) {
+    void settled(Record record, AsyncResult<Void> outcome) {
         waiting.remove(record);
-        if (failure == null) {
+        if (outcome.succeeded()) {
             acknowledged.add(record);
             heard = Math.max(heard, log.indexOf(record) + 1);
             if (acknowledgedIsDurable) {
                 promised = heard;
             }
-        } else if (failure instanceof KvorumException refused && refused.code() == FailureCode.DISK_FULL) {
+        } else if (outcome.cause() instanceof KvorumException refused && refused.code() == FailureCode.DISK_FULL) {
             takenBack.add(record);
             log.remove(record);
         } else {
-            assertThat(failure).isInstanceOfSatisfying(KvorumException.class, unknown -> assertThat(unknown.code())
+            assertThat(outcome.cause()).isInstanceOfSatisfying(KvorumException.class, unknown -> assertThat(unknown.code())
                     .isEqualTo(FailureCode.OUTCOME_UNKNOWN));
         }
     }

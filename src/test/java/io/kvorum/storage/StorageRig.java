@@ -21,12 +21,13 @@ import io.kvorum.version.ContextToken;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
 import io.kvorum.version.Window;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** A store on a disk that fails, in one thread, with every promise written down. */
@@ -199,7 +200,7 @@ public final class StorageRig implements StorageListener {
         journal.minted(
                 appended.record(),
                 appended.record().versioned().siblings().get(0).dot());
-        engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
+        engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), outcomeOf(failure)));
         return appended;
     }
 
@@ -224,25 +225,26 @@ public final class StorageRig implements StorageListener {
         Appended appended = engine.appender().merge(incoming);
         if (appended.sequence() != 0) {
             journal.appended(appended.record());
-            engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), failure));
+            engine.appender().whenDurable(appended.sequence(), failure -> journal.settled(appended.record(), outcomeOf(failure)));
         }
         return appended;
     }
 
-    /** Writes and waits; null when acknowledged, else why not. */
-    public Throwable put(String key, String value) {
+    /** Writes the value, or deletes the key if it is null, and runs all due work. The future succeeds if the write is acknowledged. */
+    public Future<Void> put(String key, String value) {
         try {
             Appended appended = append(key, value);
-            AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
-            engine.appender().whenDurable(appended.sequence(), outcome::set);
+            Promise<Void> durable = Promise.promise();
+            engine.appender().whenDurable(appended.sequence(), failure -> durable.handle(outcomeOf(failure)));
             settle();
-            return outcome.get();
+            return durable.future();
         } catch (KvorumException e) {
             settle();
-            return e;
+            return Future.failedFuture(e);
         }
     }
 
+    /** Returns the key's first value as text, or null if it has none. */
     public String value(String key) {
         Record record = held(key);
         return record == null || record.versioned().values().isEmpty()
@@ -250,37 +252,39 @@ public final class StorageRig implements StorageListener {
                 : record.versioned().values().get(0).value().asText();
     }
 
-    /** Raises the directory to the next level; yields why it was not, null when it was. */
-    public Throwable raise() {
-        AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
+    /** Raises the directory to the next level, and runs all due work. */
+    public Future<Void> raise() {
+        Promise<Void> raised = Promise.promise();
         int to = Math.min(
                 engine.metadata().level() + 1, settings.build().highest().number());
-        engine.metadata().raise(to, failure -> {
-            outcome.set(failure);
-            if (failure == null) {
-                journal.raised(to);
-            }
-        });
+        engine.metadata().raise(to, failure -> raised.handle(outcomeOf(failure)));
+        raised.future().onSuccess(unused -> journal.raised(to));
         settle();
-        return outcome.get();
+        return raised.future();
     }
 
-    public SnapshotResult snapshot() {
-        AtomicReference<SnapshotResult> result = new AtomicReference<>();
-        engine.snapshots().take(result::set, failure -> {});
+    /** Requests a snapshot, and runs all due work. */
+    public Future<SnapshotResult> snapshot() {
+        Promise<SnapshotResult> snapshot = Promise.promise();
+        engine.snapshots().take(snapshot::complete, snapshot::fail);
         settle();
-        return result.get();
+        return snapshot.future();
     }
 
-    /** Closes, which takes less than a second; null when clean, else why not. */
-    public Throwable close() {
-        AtomicReference<Throwable> outcome = new AtomicReference<>(new AssertionError("never called back"));
-        engine.close(outcome::set);
+    /** Closes the engine, which takes less than a second of virtual time. The future succeeds if the shutdown is clean. */
+    public Future<Void> close() {
+        Promise<Void> closed = Promise.promise();
+        engine.close(failure -> closed.handle(outcomeOf(failure)));
         settle();
-        // A snapshot that was begun before may be pausing.
+        // An earlier snapshot may be pausing between two steps.
         clock.advanceMillis(1_000);
         settle();
-        return outcome.get();
+        return closed.future();
+    }
+
+    /** Converts the argument of an engine callback into an explicit success or failure. */
+    public static Future<Void> outcomeOf(Throwable failureOrNull) {
+        return failureOrNull == null ? Future.succeededFuture() : Future.failedFuture(failureOrNull);
     }
 
     @Override

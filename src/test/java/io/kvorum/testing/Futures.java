@@ -35,6 +35,27 @@ public final class Futures {
                 now -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result))));
     }
 
+    /** Asserts, without waiting, that the future has succeeded, and returns its result. */
+    public static <T> T assertSucceeded(Future<T> future) {
+        return assertSucceeded(future, "the operation");
+    }
+
+    /** Like {@link #assertSucceeded(Future)}, with a description for the failure message. */
+    public static <T> T assertSucceeded(Future<T> future, String description) {
+        if (!future.succeeded()) {
+            throw new AssertionError("[" + description + "] Expected success, but got " + future, future.cause());
+        }
+        return future.result();
+    }
+
+    /** Asserts, without waiting, that the future has failed, and returns the cause. */
+    public static Throwable assertFailed(Future<?> future) {
+        if (!future.failed()) {
+            throw new AssertionError("Expected a failure, but got " + future);
+        }
+        return future.cause();
+    }
+
     /** The future's failure, which must be of this type. */
     public static <E extends Throwable> E failure(Future<?> future, Class<E> type) {
         Throwable failure = catchThrowable(() -> await(future));

@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +38,7 @@ class AttributesOnDiskTest {
     }
 
     private void mergeAll() {
-        assertThat(rig.raise()).isNull();
+        assertSucceeded(rig.raise());
         RECORDS.forEach(rig::merge);
         rig.settle();
         assertHeld(rig);

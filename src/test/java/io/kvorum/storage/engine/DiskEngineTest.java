@@ -1,5 +1,7 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +20,7 @@ import io.kvorum.storage.space.Ballast;
 import io.kvorum.storage.space.TableGuard;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.version.Record;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,7 +51,7 @@ class DiskEngineTest {
     private StorageRig filled(StorageSettings settings) {
         StorageRig rig = start(disk, settings).opened();
         for (int i = 0; i < 10; i++) {
-            assertThat(rig.put("k" + i, "v" + i)).isNull();
+            assertSucceeded(rig.put("k" + i, "v" + i));
             if (i == 7) {
                 rig.snapshot();
             }
@@ -60,8 +63,8 @@ class DiskEngineTest {
         return Arrays.equals(row, new byte[] {'r', 'k', '3'});
     }
 
-    private static void assertCode(Throwable failure, FailureCode code) {
-        assertThat(failure).isInstanceOfSatisfying(KvorumException.class, known -> assertThat(known.code())
+    private static void assertFailedWith(Future<Void> write, FailureCode code) {
+        assertThat(assertFailed(write)).isInstanceOfSatisfying(KvorumException.class, known -> assertThat(known.code())
                 .isEqualTo(code));
     }
 
@@ -158,7 +161,7 @@ class DiskEngineTest {
             rig.put("k" + i, "v");
         }
         assertThat(disk.list()).filteredOn(name -> name.startsWith("wal-")).hasSizeLessThan(3);
-        assertThat(rig.close()).isNull();
+        assertSucceeded(rig.close());
 
         StorageRig again = rig.restart(disk).opened();
 
@@ -174,19 +177,19 @@ class DiskEngineTest {
     void a_full_table_shows_what_was_acknowledged_refuses_more_and_recovers_by_itself() {
         StorageRig rig = filled(ON_DISK);
         disk.limitTo(disk.used() + 1_500);
-        assertThat(rig.snapshot()).isNull();
+        assertFailed(rig.snapshot());
 
-        assertThat(rig.put("last", "in the log only")).isNull();
-        assertCode(rig.put("refused", "v"), FailureCode.DISK_FULL);
-        assertThat(rig.snapshot()).isNull();
+        assertSucceeded(rig.put("last", "in the log only"));
+        assertFailedWith(rig.put("refused", "v"), FailureCode.DISK_FULL);
+        assertFailed(rig.snapshot());
         journal.checkShown(rig.engine);
         journal.checkAgainst(rig.restart(disk.afterPowerLoss(() -> false)).opened().engine);
 
         disk.limitTo(Long.MAX_VALUE);
         rig.clock.advanceMillis(TableGuard.RETRY_MILLIS);
         rig.settle();
-        assertThat(rig.put("later", "v")).isNull();
-        assertThat(rig.snapshot()).isNotNull();
+        assertSucceeded(rig.put("later", "v"));
+        assertSucceeded(rig.snapshot());
         journal.checkAgainst(rig.restart(disk).opened().engine);
     }
 
@@ -197,7 +200,7 @@ class DiskEngineTest {
         rig.tables.latest().setBehind(true);
 
         assertThat(rig.engine.capacity().isLagging()).isTrue();
-        assertCode(rig.put("refused", "v"), FailureCode.OVERLOADED);
+        assertFailedWith(rig.put("refused", "v"), FailureCode.OVERLOADED);
 
         assertThat(rig.restart(disk).opened().held("refused")).isNull();
     }
@@ -217,7 +220,7 @@ class DiskEngineTest {
         }
         List<Integer> compactions = new ArrayList<>();
         for (String key : List.of("a", "b", "c")) {
-            assertThat(rig.put(key, null)).isNull();
+            assertSucceeded(rig.put(key, null));
             passSeconds(rig, 5);
             compactions.add(rig.tables.latest().compactions());
             rig = rig.restart(disk).opened();
@@ -248,11 +251,11 @@ class DiskEngineTest {
         rig.tables.setUsage(new TableUsage(0, 80_000, 0, 0, 0));
         passSeconds(rig, 1);
         rig.put("k0", null);
-        assertCode(rig.put("k", "v"), FailureCode.DISK_FULL);
+        assertFailedWith(rig.put("k", "v"), FailureCode.DISK_FULL);
 
         rig.tables.setUsage(new TableUsage(0, 80_000, 60_000, 0, 0));
         passSeconds(rig, 1);
-        assertThat(rig.put("k", "v")).isNull();
+        assertSucceeded(rig.put("k", "v"));
     }
 
     @Test
@@ -269,9 +272,9 @@ class DiskEngineTest {
         assertThat(disk.list()).as("while the other program writes").contains(Ballast.FILE);
         passSeconds(rig, Ballast.CHECKS_BEFORE_RELEASE);
 
-        assertThat(rig.put("k1", null)).isNull();
-        assertCode(rig.put("k", "v"), FailureCode.DISK_FULL);
-        assertThat(rig.snapshot()).isNotNull();
+        assertSucceeded(rig.put("k1", null));
+        assertFailedWith(rig.put("k", "v"), FailureCode.DISK_FULL);
+        assertSucceeded(rig.snapshot());
 
         disk.limitTo(Long.MAX_VALUE);
         passSeconds(rig, 2);
@@ -289,7 +292,7 @@ class DiskEngineTest {
 
         journal.checkAgainst(again.engine);
         assertThat(again.engine.actor()).isNotEqualTo(rig.engine.actor());
-        assertCode(again.put("k", "v"), FailureCode.DISK_FULL);
+        assertFailedWith(again.put("k", "v"), FailureCode.DISK_FULL);
     }
 
     @Test
@@ -373,7 +376,7 @@ class DiskEngineTest {
         StorageRig rig = filled(ON_DISK);
         disk.failSyncsOf(name -> name.startsWith(TABLE));
 
-        assertThat(rig.snapshot()).isNull();
+        assertFailed(rig.snapshot());
 
         assertThat(rig.fatal).isNotNull();
         journal.checkAgainst(rig.restart(disk.afterPowerLoss(() -> false)).opened().engine);

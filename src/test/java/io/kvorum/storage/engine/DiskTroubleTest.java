@@ -1,5 +1,7 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +21,7 @@ import io.kvorum.testing.Versions;
 import io.kvorum.version.ConflictPolicy;
 import io.kvorum.version.Record;
 import io.kvorum.version.Value;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,8 +46,8 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(
                         disk, StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
                 .opened();
-        assertThat(rig.put("a", "x".repeat(2_000))).isNull();
-        assertThat(code(rig.put("b", "1"))).isEqualTo(FailureCode.DISK_FULL);
+        assertSucceeded(rig.put("a", "x".repeat(2_000)));
+        assertThat(code(assertFailed(rig.put("b", "1")))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(rig.value("a")).hasSize(2_000);
         assertThat(rig.engine.appender().merge(rig.held("a")).sequence())
                 .as("a merge that changes nothing")
@@ -56,37 +59,38 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(
                         disk, StorageRig.with(policy, FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
                 .opened();
-        assertThat(rig.put("large", "x".repeat(3_000))).isNull();
+        assertSucceeded(rig.put("large", "x".repeat(3_000)));
         disk.limitTo(disk.used() + 6_000);
-        assertThat(rig.put("small", "notices that there is less room")).isNull();
+        assertSucceeded(rig.put("small", "notices that there is less room"));
         return rig;
     }
 
     @Test
     void deletes_may_use_half_of_the_reserve_and_lead_to_room_for_writes() {
         StorageRig rig = startWithinReserve(ConflictPolicy.LWW);
-        assertThat(code(rig.put("b", "1"))).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(code(assertFailed(rig.put("b", "1")))).isEqualTo(FailureCode.DISK_FULL);
 
-        assertThat(rig.put("large", null)).isNull();
-        assertThat(rig.put("never held", null)).isNull();
-        assertThat(code(rig.put("b", "1")))
+        assertSucceeded(rig.put("large", null));
+        assertSucceeded(rig.put("never held", null));
+        assertThat(code(assertFailed(rig.put("b", "1"))))
                 .as("only a snapshot makes the log shorter")
                 .isEqualTo(FailureCode.DISK_FULL);
-        assertThat(rig.snapshot()).isNotNull();
+        assertSucceeded(rig.snapshot());
         rig.clock.advanceMillis(1_000);
         rig.settle();
 
-        assertThat(rig.put("b", "1")).isNull();
+        assertSucceeded(rig.put("b", "1"));
     }
 
     @Test
     void deletes_leave_the_other_half_of_the_reserve_to_the_snapshot() {
         StorageRig rig = startWithinReserve(ConflictPolicy.LWW);
-        Throwable refusal = null;
-        for (int i = 0; i < 100 && refusal == null; i++) {
-            refusal = rig.put("key" + i, null);
+        Future<Void> delete = Future.succeededFuture();
+        for (int i = 0; i < 100 && delete.succeeded(); i++) {
+            delete = rig.put("key" + i, null);
         }
 
+        Throwable refusal = assertFailed(delete);
         assertThat(code(refusal)).isEqualTo(FailureCode.DISK_FULL);
         assertThat(refusal).hasMessageContaining("deletes must leave at least 4000 bytes free.");
         assertThat(disk.usableBytes()).isBetween(3_000L, 4_000L);
@@ -113,15 +117,15 @@ class DiskTroubleTest {
                         disk, StorageRig.with(FsyncPolicy.ALWAYS, 1 << 20, 8_000, false), new Journal())
                 .opened();
         rig.put("a", "x".repeat(2_000));
-        assertThat(code(rig.put("b", "1"))).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(code(assertFailed(rig.put("b", "1")))).isEqualTo(FailureCode.DISK_FULL);
         disk.limitTo(100_000);
         rig.put("b", "2");
-        assertThat(code(rig.put("b", "2")))
+        assertThat(code(assertFailed(rig.put("b", "2"))))
                 .as("it looks at the disk no more than once a second")
                 .isEqualTo(FailureCode.DISK_FULL);
         rig.clock.advanceMillis(1_000);
         rig.put("b", "3");
-        assertThat(rig.put("b", "4")).isNull();
+        assertSucceeded(rig.put("b", "4"));
         assertThat(rig.value("b")).isEqualTo("4");
     }
 
@@ -163,7 +167,7 @@ class DiskTroubleTest {
             disk.limitTo(Long.MAX_VALUE);
             rig.clock.advanceMillis(1_000);
             rig.put("a", "refused, but looks again");
-            assertThat(rig.put("a", "before")).isNull();
+            assertSucceeded(rig.put("a", "before"));
         }
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         next.journal.checkAgainst(next.engine);
@@ -175,7 +179,7 @@ class DiskTroubleTest {
         rig.put("a", "1");
         String actor = rig.engine.actor();
         disk.limitTo(disk.used() + 1_000);
-        assertThat(rig.put("b", "x".repeat(1_000))).isNull();
+        assertSucceeded(rig.put("b", "x".repeat(1_000)));
         assertThat(disk.usableBytes()).as("room that the space did not take").isPositive();
         assertThat(rig.engine.actor()).isEqualTo(actor);
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
@@ -193,7 +197,7 @@ class DiskTroubleTest {
         String large = "x".repeat(1_000);
         Set<String> actors = new HashSet<>();
         for (int second = 0; second < 3_600; second++) {
-            assertThat(code(rig.put("a", large))).isEqualTo(FailureCode.DISK_FULL);
+            assertThat(code(assertFailed(rig.put("a", large)))).isEqualTo(FailureCode.DISK_FULL);
             actors.add(rig.engine.actor());
             rig.clock.advanceMillis(1_000);
             rig.settle();
@@ -203,13 +207,13 @@ class DiskTroubleTest {
         disk.limitTo(Long.MAX_VALUE);
         rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
         rig.settle();
-        assertThat(rig.put("a", large)).isNull();
+        assertSucceeded(rig.put("a", large));
         disk.limitTo(disk.used());
-        assertThat(code(rig.put("a", large))).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(code(assertFailed(rig.put("a", large)))).isEqualTo(FailureCode.DISK_FULL);
         disk.limitTo(Long.MAX_VALUE);
         rig.clock.advanceMillis(1_000);
         rig.settle();
-        assertThat(rig.put("a", large)).as("a second after a batch had landed").isNull();
+        assertSucceeded(rig.put("a", large), "a second after a batch had landed");
     }
 
     @Test
@@ -221,13 +225,13 @@ class DiskTroubleTest {
             disk.limitTo(disk.used() + room);
             rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
             rig.put("a", "refused, but looks again");
-            assertThat(code(rig.put("a", "y".repeat(300)))).isEqualTo(FailureCode.DISK_FULL);
+            assertThat(code(assertFailed(rig.put("a", "y".repeat(300))))).isEqualTo(FailureCode.DISK_FULL);
             assertThat(disk.files()).doesNotContainKey("wal-2.ndjson");
         }
         disk.limitTo(Long.MAX_VALUE);
         rig.clock.advanceMillis(LONGEST_PAUSE_MILLIS);
         rig.put("a", "refused, but looks again");
-        assertThat(rig.put("a", "z")).isNull();
+        assertSucceeded(rig.put("a", "z"));
         assertThat(disk.files()).containsKey("wal-2.ndjson");
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         next.journal.checkAgainst(next.engine);
@@ -239,7 +243,7 @@ class DiskTroubleTest {
                 .opened();
         disk.refuseToOpen("wal-2.ndjson"::equals);
         for (int i = 0; i < 10; i++) {
-            assertThat(rig.put("key" + i, "x".repeat(100))).isNull();
+            assertSucceeded(rig.put("key" + i, "x".repeat(100)));
         }
         assertThat(rig.fatal).isNull();
         assertThat(disk.files()).doesNotContainKey("wal-2.ndjson");
@@ -249,7 +253,7 @@ class DiskTroubleTest {
 
         disk.refuseToOpen(name -> false);
         for (int i = 0; i < 3; i++) {
-            assertThat(rig.put("later" + i, "x".repeat(300))).isNull();
+            assertSucceeded(rig.put("later" + i, "x".repeat(300)));
         }
         assertThat(disk.files()).containsKey("wal-2.ndjson");
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
@@ -261,11 +265,11 @@ class DiskTroubleTest {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
         disk.refuseToOpen("wal-2.ndjson"::equals);
-        assertThat(rig.snapshot()).isNull();
+        assertFailed(rig.snapshot());
         assertThat(rig.fatal).isNull();
-        assertThat(rig.put("a", "2")).isNull();
+        assertSucceeded(rig.put("a", "2"));
         disk.refuseToOpen(name -> false);
-        assertThat(rig.snapshot().records()).isEqualTo(1);
+        assertThat(assertSucceeded(rig.snapshot()).records()).isEqualTo(1);
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         next.journal.checkAgainst(next.engine);
     }
@@ -313,7 +317,7 @@ class DiskTroubleTest {
         assertThatThrownBy(() -> rig.write("c", Value.text("4"), null))
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
-        assertThat(rig.close()).isSameAs(rig.fatal);
+        assertThat(assertFailed(rig.close())).isSameAs(rig.fatal);
         assertThat(disk.files()).doesNotContainKey(CleanMarker.FILE);
     }
 
@@ -327,14 +331,14 @@ class DiskTroubleTest {
             return true;
         });
 
-        assertThat(code(rig.put("a", "2"))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(code(assertFailed(rig.put("a", "2")))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
 
         assertThat(rig.fatal)
                 .isInstanceOfSatisfying(FsyncFailedException.class, failed -> assertThat(failed.isForWantOfRoom())
                         .isTrue())
                 .hasMessage("The fsync of wal-1.ndjson failed: The disk that holds /test is full");
         disk.limitTo(Long.MAX_VALUE);
-        assertThat(code(rig.put("a", "3"))).as("never tried again").isEqualTo(FailureCode.NOT_READY);
+        assertThat(code(assertFailed(rig.put("a", "3")))).as("never tried again").isEqualTo(FailureCode.NOT_READY);
     }
 
     @Test
@@ -383,7 +387,7 @@ class DiskTroubleTest {
                 .opened();
         rig.put("a", "x".repeat(300));
         disk.failSyncsOf("."::equals);
-        assertThat(code(rig.put("a", "2"))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
+        assertThat(code(assertFailed(rig.put("a", "2")))).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.fatal).hasMessageContaining("directory");
     }
 
@@ -439,7 +443,7 @@ class DiskTroubleTest {
         assertThat(code(outcomes.get(1))).isEqualTo(FailureCode.DISK_FULL);
         assertThat(disk.files().get("cluster.json")).isEqualTo(new byte[] {1});
         disk.limitTo(Long.MAX_VALUE);
-        assertThat(rig.put("a", "1")).isNull();
+        assertSucceeded(rig.put("a", "1"));
     }
 
     @Test

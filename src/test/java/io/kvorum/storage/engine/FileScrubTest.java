@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.EngineType;
@@ -73,7 +74,7 @@ class FileScrubTest {
                 assertThat(rig.scrubErrors).as("%s %s", file, rot).isOne();
                 assertThat(rig.scrubs).isEqualTo(2);
                 assertThat(rig.notices).singleElement().asString().contains("corrupt", file);
-                assertThat(rig.put("later", "v")).isNull();
+                assertSucceeded(rig.put("later", "v"));
                 assertStartsWithAllWrites(rig);
             }
         }
@@ -87,7 +88,7 @@ class FileScrubTest {
                 StorageRig rig = running(engine, logged);
                 rot.strike(rig.disk, file);
 
-                assertThat(rig.close()).isNull();
+                assertSucceeded(rig.close());
 
                 assertStartsWithAllWrites(rig);
             }

@@ -1,5 +1,7 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -26,7 +28,7 @@ class MemoryTroubleTest {
     /** Returns how many keys fitted in. */
     private static int fill(StorageRig rig) {
         int keys = 0;
-        while (rig.put("k" + keys, VALUE) == null) {
+        while (rig.put("k" + keys, VALUE).succeeded()) {
             keys++;
             assertThat(keys).isLessThan(1_000);
         }
@@ -40,22 +42,20 @@ class MemoryTroubleTest {
         int keys = fill(rig);
         assertThat(keys).isGreaterThan(10);
 
-        assertThat(code(rig.put("one more", "v"))).isEqualTo(FailureCode.MEMORY_FULL);
-        assertThat(code(rig.put("k0", VALUE + VALUE))).isEqualTo(FailureCode.MEMORY_FULL);
+        assertThat(code(assertFailed(rig.put("one more", "v")))).isEqualTo(FailureCode.MEMORY_FULL);
+        assertThat(code(assertFailed(rig.put("k0", VALUE + VALUE)))).isEqualTo(FailureCode.MEMORY_FULL);
         try {
             rig.engine.appender().merge(Versions.first("from elsewhere", "node2@1", 1, VALUE));
             assertThat(false).as("a record from elsewhere is refused").isTrue();
         } catch (KvorumException refused) {
             assertThat(refused.code()).isEqualTo(FailureCode.MEMORY_FULL);
         }
-        assertThat(rig.put("k0", VALUE.replace('x', 'y')))
-                .as("of the same size")
-                .isNull();
+        assertSucceeded(rig.put("k0", VALUE.replace('x', 'y')), "of the same size");
         assertThat(rig.value("k" + (keys - 1))).isEqualTo(VALUE);
         for (int i = 0; i < keys; i++) {
-            assertThat(rig.put("k" + i, null)).isNull();
+            assertSucceeded(rig.put("k" + i, null));
         }
-        assertThat(rig.put("one more", "v")).as("after deletes").isNull();
+        assertSucceeded(rig.put("one more", "v"), "after deletes");
     }
 
     /** Else a clean-up of ids that do not exist fills the memory with their tombstones. */
@@ -65,10 +65,10 @@ class MemoryTroubleTest {
                 .opened();
         fill(rig);
         int held = rig.engine.store().size();
-        assertThat(code(rig.put("unknown", null))).isEqualTo(FailureCode.MEMORY_FULL);
+        assertThat(code(assertFailed(rig.put("unknown", null)))).isEqualTo(FailureCode.MEMORY_FULL);
         assertThat(rig.engine.store().size()).isEqualTo(held);
-        assertThat(rig.put("k0", null)).as("a key that it holds").isNull();
-        assertThat(rig.put("k0", null)).as("and once more").isNull();
+        assertSucceeded(rig.put("k0", null), "a key that it holds");
+        assertSucceeded(rig.put("k0", null), "and once more");
     }
 
     @Test
@@ -78,7 +78,7 @@ class MemoryTroubleTest {
         int keys = fill(rig);
         StorageRig restarted = rig.restart(disk.afterKill()).opened();
         assertThat(restarted.engine.store().liveKeys()).isEqualTo(keys);
-        assertThat(code(restarted.put("one more", "v"))).isEqualTo(FailureCode.MEMORY_FULL);
+        assertThat(code(assertFailed(restarted.put("one more", "v")))).isEqualTo(FailureCode.MEMORY_FULL);
     }
 
     /** Writes until one is refused while the disk does nothing; returns how many were taken. */
@@ -109,7 +109,7 @@ class MemoryTroubleTest {
 
         rig.settle();
         assertThat(rig.engine.store().liveKeys()).isEqualTo(taken);
-        assertThat(rig.put("k" + taken, VALUE)).as("when the disk goes on").isNull();
+        assertSucceeded(rig.put("k" + taken, VALUE), "when the disk goes on");
     }
 
     @Test
@@ -127,13 +127,13 @@ class MemoryTroubleTest {
         rig.put("before", "1");
         rig.commitFailure = new OutOfMemoryError("Java heap space");
 
-        Throwable unknown = rig.put("k", "1");
+        Throwable unknown = assertFailed(rig.put("k", "1"));
         assertThat(code(unknown)).isEqualTo(FailureCode.OUTCOME_UNKNOWN);
         assertThat(unknown).hasMessageContaining("ran out of memory").hasMessageNotContaining("disk");
         assertThat(rig.fatal).isSameAs(rig.commitFailure);
-        assertThat(code(rig.put("k", "2"))).isEqualTo(FailureCode.NOT_READY);
-        assertThat(rig.put("k", "2")).hasMessageContaining("ran out of memory (Java heap space)");
-        assertThat(rig.close()).isSameAs(rig.fatal);
+        assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.NOT_READY);
+        assertThat(assertFailed(rig.put("k", "2"))).hasMessageContaining("ran out of memory (Java heap space)");
+        assertThat(assertFailed(rig.close())).isSameAs(rig.fatal);
 
         StorageRig restarted = StorageRig.start(disk.afterKill());
         assertThat(restarted.value("before")).isEqualTo("1");

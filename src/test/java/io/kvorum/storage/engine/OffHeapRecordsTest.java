@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,13 +133,13 @@ class OffHeapRecordsTest {
         StorageSettings settings = StorageRig.with(new MemorySettings(100_000, 0, 0, OFF_HEAP));
         StorageRig rig =
                 StorageRig.start(new FaultyDisk(), settings, new Journal()).opened();
-        assertThat(rig.put("small", "v")).isNull();
-        assertThat(rig.put("large", "x".repeat(150_000))).isNull();
+        assertSucceeded(rig.put("small", "v"));
+        assertSucceeded(rig.put("large", "x".repeat(150_000)));
         Record ofAnotherActor =
                 Versions.after(rig.held("small"), "node2@0123456789abcdef", rig.clock.wallMillis() + 1, "w");
 
         assertThatThrownBy(() -> rig.merge(ofAnotherActor)).hasMessageContaining("Give the node more memory");
-        assertThat(rig.put("small", "w")).isNull();
-        assertThat(rig.put("small", null)).isNull();
+        assertSucceeded(rig.put("small", "w"));
+        assertSucceeded(rig.put("small", null));
     }
 }

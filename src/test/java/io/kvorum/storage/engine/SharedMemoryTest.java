@@ -1,5 +1,7 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.port.Heap;
@@ -23,7 +25,7 @@ class SharedMemoryTest {
     /** Returns how many keys fitted in, up to 300. */
     private int fill(String prefix) {
         int keys = 0;
-        while (keys < 300 && rig.put(prefix + keys, VALUE) == null) {
+        while (keys < 300 && rig.put(prefix + keys, VALUE).succeeded()) {
             keys++;
         }
         return keys;
@@ -39,7 +41,7 @@ class SharedMemoryTest {
     void growth_is_refused_only_while_the_heap_is_full() {
         fillHeap();
 
-        assertThat(rig.put("new", VALUE)).hasMessageContaining("heap that it shares");
+        assertThat(assertFailed(rig.put("new", VALUE))).hasMessageContaining("heap that it shares");
         assertThat(rig.engine.capacity().writeProgress().memoryFull()).isTrue();
         assertThat(rig.engine.capacity().freeRecordMemory()).isNotPositive();
 
@@ -56,18 +58,18 @@ class SharedMemoryTest {
         rig.put("vertx/shop/members/a", "9");
         fillHeap();
 
-        assertThat(rig.put("old0", VALUE)).isNull();
-        assertThat(rig.put("vertx/shop/members/a", "10")).isNull();
-        assertThat(rig.put("unknown", null)).isNull();
+        assertSucceeded(rig.put("old0", VALUE));
+        assertSucceeded(rig.put("vertx/shop/members/a", "10"));
+        assertSucceeded(rig.put("unknown", null));
         IntStream.range(0, 100)
-                .forEach(i -> assertThat(rig.put("old" + i, null)).isNull());
+                .forEach(i -> assertSucceeded(rig.put("old" + i, null)));
         assertThat(fill("new")).as("in the room that the deletes made").isBetween(50, 100);
     }
 
     @Test
     void neither_a_small_store_nor_a_suspicion_refuses_anything() {
         pressure = Heap.Pressure.HIGH;
-        IntStream.range(0, 20).forEach(i -> assertThat(rig.put("k" + i, VALUE)).isNull());
+        IntStream.range(0, 20).forEach(i -> assertSucceeded(rig.put("k" + i, VALUE)));
 
         pressure = Heap.Pressure.SUSPECTED;
         assertThat(fill("new")).isEqualTo(300);
@@ -106,8 +108,8 @@ class SharedMemoryTest {
                 .opened();
 
         assertThat(rig.engine.store().liveKeys()).isEqualTo(300);
-        assertThat(rig.put("new", "v")).hasMessageContaining("storage.memoryBytes");
-        assertThat(rig.put("old0", VALUE)).as("a renewal by a new actor").isNull();
-        assertThat(rig.put("vertx/shop/members", VALUE)).isNull();
+        assertThat(assertFailed(rig.put("new", "v"))).hasMessageContaining("storage.memoryBytes");
+        assertSucceeded(rig.put("old0", VALUE), "a renewal by a new actor");
+        assertSucceeded(rig.put("vertx/shop/members", VALUE));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,7 +58,7 @@ class StorageEngineTest {
 
     @Test
     void a_written_value_is_read_back_once_it_is_durable() {
-        assertThat(rig.put("hello", "world")).isNull();
+        assertSucceeded(rig.put("hello", "world"));
         assertThat(rig.value("hello")).isEqualTo("world");
         assertThat(rig.held("other")).isNull();
     }

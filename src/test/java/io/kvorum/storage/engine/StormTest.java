@@ -1,5 +1,6 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.KvorumException;
@@ -84,7 +85,7 @@ class StormTest {
         String before = rig.engine.actor();
         if (how == 0) {
             disk.limitTo(Long.MAX_VALUE);
-            assertThat(rig.close()).isNull();
+            assertSucceeded(rig.close());
         } else if (how == 1) {
             disk.losePowerAt(random.nextInt(60));
             rig.engine.snapshots().take(done -> {}, failure -> {});

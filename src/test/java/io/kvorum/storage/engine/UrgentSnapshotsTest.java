@@ -1,5 +1,7 @@
 package io.kvorum.storage.engine;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.failure.FailureCode;
@@ -41,7 +43,7 @@ class UrgentSnapshotsTest {
             long offHeapBytes, int liveKeys) {
         StorageRig rig = start(offHeapBytes);
         for (int i = 0; i < 200; i++) {
-            assertThat(rig.put("k" + i, "x".repeat(2_000))).as("write %d", i).isNull();
+            assertSucceeded(rig.put("k" + i, "x".repeat(2_000)), "write " + i);
             if (i >= liveKeys) {
                 remove(rig, "k" + (i - liveKeys));
             }
@@ -60,16 +62,16 @@ class UrgentSnapshotsTest {
         StorageRig rig = start(offHeapBytes);
         fillAndEmpty(rig);
 
-        assertThat(rig.put("next", LARGE)).isInstanceOfSatisfying(KvorumException.class, refusal -> {
+        assertThat(assertFailed(rig.put("next", LARGE))).isInstanceOfSatisfying(KvorumException.class, refusal -> {
             assertThat(refusal.code()).isEqualTo(FailureCode.MEMORY_FULL);
             assertThat(refusal).hasMessageContaining("after the next snapshot");
         });
-        assertThat(rig.put("next", LARGE)).isNull();
+        assertSucceeded(rig.put("next", LARGE));
     }
 
     private static void fillAndEmpty(StorageRig rig) {
         for (int i = 0; i < 3; i++) {
-            assertThat(rig.put("k" + i, LARGE)).isNull();
+            assertSucceeded(rig.put("k" + i, LARGE));
         }
         for (int i = 0; i < 3; i++) {
             remove(rig, "k" + i);

@@ -1,5 +1,6 @@
 package io.kvorum.storage.quota;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -116,7 +117,7 @@ class QuotaCountersTest {
             rig = start(new FaultyDisk(), engine);
             while (rig.engine.metadata().level()
                     < rig.settings.build().highest().number()) {
-                assertThat(rig.raise()).isNull();
+                assertSucceeded(rig.raise());
             }
             List<String> prefixes = List.of();
             for (int round = 0; round < 25; round++) {
@@ -145,7 +146,7 @@ class QuotaCountersTest {
             case 0 -> rig = start(rig.disk.afterKill(), engine);
             case 1 -> rig = start(rig.disk.afterPowerLoss(random), engine);
             case 2 -> {
-                assertThat(rig.close()).isNull();
+                assertSucceeded(rig.close());
                 rig = start(rig.disk.afterKill(), random.nextBoolean() ? EngineType.DISK : EngineType.MEMORY);
             }
             case 3 -> rig.snapshot();
@@ -209,7 +210,7 @@ class QuotaCountersTest {
         rig.put("a/2", "v");
         assertThat(rig.tables.latest().get(counters)).isNull();
         rig.tables.latest().apply(List.of(new Table.Row(counters, stale)));
-        assertThat(rig.close()).isNull();
+        assertSucceeded(rig.close());
 
         rig = start(rig.disk.afterKill(), EngineType.DISK);
         setQuotas(List.of("a/"));

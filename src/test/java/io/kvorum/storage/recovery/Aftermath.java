@@ -1,5 +1,6 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.Journal;
@@ -67,11 +68,11 @@ final class Aftermath {
         rig.appendSeen("k1", "together");
         journal.lists().writeNext(rig);
         rig.settle();
-        assertThat(rig.snapshot()).as("a snapshot").isNotNull();
+        assertSucceeded(rig.snapshot());
         journal.allDurable();
         StorageRig next = startAfterPowerLoss(rig);
         put(next, "next", "life");
-        assertThat(next.close()).as("why the shutdown was not clean").isNull();
+        assertSucceeded(next.close());
         journal.allDurable();
         StorageRig last = startAfterPowerLoss(next);
         assertThat(last.engine.actor()).isEqualTo(next.engine.actor());

@@ -1,5 +1,6 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
@@ -227,7 +228,7 @@ class DamageMatrixTest {
                     start(damaged, rig.disk.afterPowerLoss(() -> false), false).opened();
             assertHolds(plain, Journal.held(rig.engine));
             assertThat(plain.notices).isEmpty();
-            assertThat(plain.put("after", "salvage")).isNull();
+            assertSucceeded(plain.put("after", "salvage"));
         });
         coverage.requireAll("came to: damage that salvage names");
     }

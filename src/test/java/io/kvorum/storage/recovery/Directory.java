@@ -1,7 +1,7 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
 import io.kvorum.storage.Journal;
@@ -61,7 +61,7 @@ record Directory(String name, SortedMap<String, byte[]> files, Journal journal, 
     /** Closed with a snapshot: an empty last segment and the mark of a clean shutdown. */
     static Directory ofClosed() {
         StorageRig rig = life();
-        assertThat(rig.close()).isNull();
+        assertSucceeded(rig.close());
         return of("closed", rig);
     }
 

@@ -13,6 +13,7 @@ import io.kvorum.storage.metadata.CleanMarker;
 import io.kvorum.testing.FaultyDisk;
 import io.kvorum.testing.Versions;
 import io.kvorum.version.Record;
+import io.vertx.core.Future;
 import java.util.List;
 
 /**
@@ -162,17 +163,17 @@ final class Life {
 
     /** Whether there can be a next start. */
     private boolean close() {
-        Throwable failure = rig.close();
+        Future<Void> shutdown = rig.close();
         if (crashed()) {
             return false;
         }
-        assertThat(diskHasTrouble || failure == null)
-                .as("a clean shutdown, and not %s", failure)
+        assertThat(diskHasTrouble || shutdown.succeeded())
+                .as("a clean shutdown, and not %s", shutdown)
                 .isTrue();
-        if (failure == null) {
+        if (shutdown.succeeded()) {
             journal.allDurable();
         }
-        stopped = rig.fatal != null || failure instanceof FsyncFailedException;
+        stopped = rig.fatal != null || shutdown.cause() instanceof FsyncFailedException;
         return !stopped;
     }
 
@@ -220,7 +221,7 @@ final class Life {
     }
 
     void snapshot() {
-        if (rig.snapshot() != null) {
+        if (rig.snapshot().succeeded()) {
             journal.allDurable();
         }
     }

@@ -1,5 +1,6 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
@@ -77,7 +78,7 @@ class PowerLossTest {
     private static void assertNothingLost(FaultyDisk crashed, Journal journal) {
         StorageRig next = StorageRig.start(crashed, SMALL_SEGMENTS, journal).opened();
         journal.checkAgainst(next.engine);
-        assertThat(next.put("after", "the crash")).isNull();
+        assertSucceeded(next.put("after", "the crash"));
         live(next, LIFE.get(1));
         StorageRig last = StorageRig.start(crashed.afterPowerLoss(() -> false), SMALL_SEGMENTS, journal)
                 .opened();

@@ -1,5 +1,7 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,7 +58,7 @@ class RaisedDirectoryTest {
         rig.put("a", "1");
         assertThat(content(rig, "identity.json")).contains("\"format\":1,\"checksum\"");
 
-        assertThat(rig.raise()).isNull();
+        assertSucceeded(rig.raise());
         rig.put("b", "2");
 
         assertThat(content(rig, "identity.json")).contains("\"format\":2,\"raisedBy\":\"0.1.0\",\"checksum\"");
@@ -103,12 +105,12 @@ class RaisedDirectoryTest {
         rig.put("a", "1");
         rig.disk.limitTo(1);
 
-        assertThat(rig.raise()).isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
+        assertThat(assertFailed(rig.raise())).isInstanceOfSatisfying(KvorumException.class, refused -> assertThat(refused.code())
                 .isEqualTo(FailureCode.DISK_FULL));
         assertThat(rig.engine.metadata().level()).isEqualTo(1);
 
         rig.disk.limitTo(Long.MAX_VALUE);
-        assertThat(rig.raise()).isNull();
+        assertSucceeded(rig.raise());
         assertThat(rig.engine.metadata().level()).isEqualTo(2);
     }
 

@@ -1,5 +1,7 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,7 +67,7 @@ class RestartTest {
         first.put("k", "1");
         first.put("k", "2");
         Dot last = first.held("k").versioned().siblings().get(0).dot();
-        assertThat(first.close()).isNull();
+        assertSucceeded(first.close());
         assertThat(disk.files()).containsKey(CleanMarker.FILE);
 
         StorageRig second = first.restart(disk.afterKill()).opened();
@@ -160,7 +162,7 @@ class RestartTest {
         FaultyDisk disk = new FaultyDisk();
         StorageRig first = StorageRig.start(disk);
         StorageRig second = first.restart(disk.afterKill()).opened();
-        assertThat(second.put("k", "1")).isNull();
+        assertSucceeded(second.put("k", "1"));
     }
 
     @Test
@@ -278,8 +280,8 @@ class RestartTest {
         StorageRig rig = StorageRig.start(disk);
         rig.put("a", "1");
         disk.failSyncsOf((CleanMarker.FILE + Durable.TEMPORARY)::equals);
-        Throwable failure = rig.close();
+        Throwable failure = assertFailed(rig.close());
         assertThat(failure).hasMessageContaining(CleanMarker.FILE);
-        assertThat(rig.close()).isSameAs(failure);
+        assertThat(assertFailed(rig.close())).isSameAs(failure);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.storage.recovery;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,7 +97,7 @@ final class TroubleMatrix {
                 .isInstanceOfSatisfying(
                         KvorumException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_READY));
         life.journal().checkShown(rig.engine);
-        assertThat(rig.close()).as("a shutdown that was not clean").isNotNull();
+        assertFailed(rig.close());
         if (rig.fatal != null) {
             assertThat(life.disk().files().keySet()).doesNotContain(CleanMarker.FILE);
         }

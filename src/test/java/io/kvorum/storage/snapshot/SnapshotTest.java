@@ -1,5 +1,7 @@
 package io.kvorum.storage.snapshot;
 
+import static io.kvorum.testing.Futures.assertFailed;
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -47,14 +49,14 @@ class SnapshotTest {
     @Test
     void a_snapshot_replaces_the_segments_before_it() {
         fill(2000);
-        SnapshotResult result = rig.snapshot();
+        SnapshotResult result = assertSucceeded(rig.snapshot());
         assertThat(result.records()).isEqualTo(2000);
         assertThat(result.bytes()).isEqualTo(disk.files().get(SnapshotWriter.FILE).length);
         assertThat(disk.files()).containsOnlyKeys("identity.json", "snapshot.json", "wal-2.ndjson");
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         next.journal.checkAgainst(next.engine);
         assertThat(next.engine.lastCommit()).isEqualTo(rig.engine.lastCommit());
-        assertThat(next.snapshot().skipped()).isTrue();
+        assertThat(assertSucceeded(next.snapshot()).skipped()).isTrue();
     }
 
     @Test
@@ -78,7 +80,7 @@ class SnapshotTest {
         fill(3);
         rig.snapshot();
         int operations = disk.operations();
-        assertThat(rig.snapshot().skipped()).isTrue();
+        assertThat(assertSucceeded(rig.snapshot()).skipped()).isTrue();
         assertThat(disk.operations()).isEqualTo(operations);
     }
 
@@ -87,8 +89,8 @@ class SnapshotTest {
         fill(3);
         rig.snapshot();
         assertThat(rig.engine.remove("key1", rig.engine.find("key1").digest())).isTrue();
-        assertThat(rig.snapshot().records()).isEqualTo(2);
-        assertThat(rig.snapshot().skipped()).isTrue();
+        assertThat(assertSucceeded(rig.snapshot()).records()).isEqualTo(2);
+        assertThat(assertSucceeded(rig.snapshot()).skipped()).isTrue();
         StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
         assertThat(next.engine.find("key1")).isNull();
         assertThat(next.engine.store().size()).isEqualTo(2);
@@ -197,8 +199,8 @@ class SnapshotTest {
         store.put("key1", "changed");
         assertThat(shortenedLog(store)).isNull();
         small.limitTo(1_000_000);
-        assertThat(store.put("key2", "notices that there is no room")).isNull();
-        assertThat(store.put("key2", "changed")).isInstanceOf(KvorumException.class);
+        assertSucceeded(store.put("key2", "notices that there is no room"));
+        assertThat(assertFailed(store.put("key2", "changed"))).isInstanceOf(KvorumException.class);
         assertThat(shortenedLog(store).records()).isEqualTo(100);
     }
 
@@ -210,9 +212,7 @@ class SnapshotTest {
         small.limitTo(small.used() + small.files().get("snapshot.json").length * 3 / 2);
         int snapshots = 0;
         for (int i = 0; i < 500; i++) {
-            assertThat(store.put("key" + i % 100, "w".repeat(200)))
-                    .as("write %d", i)
-                    .isNull();
+            assertSucceeded(store.put("key" + i % 100, "w".repeat(200)), "write " + i);
             snapshots += shortenedLog(store) == null ? 0 : 1;
         }
         assertThat(snapshots).isBetween(10, 50);
@@ -222,7 +222,7 @@ class SnapshotTest {
     void a_last_snapshot_is_taken_however_short_the_log_is() {
         StorageRig store = larger(new FaultyDisk(), 0);
         store.put("key1", "changed");
-        assertThat(store.snapshot().records()).isEqualTo(100);
+        assertThat(assertSucceeded(store.snapshot()).records()).isEqualTo(100);
     }
 
     @Test
@@ -266,7 +266,7 @@ class SnapshotTest {
         StorageRig store = withManySegments(small);
         Predicate<String> stuck = List.of("wal-1.ndjson", "wal-3.ndjson")::contains;
         small.refuseToDelete(stuck);
-        assertThat(store.snapshot().records()).isEqualTo(100);
+        assertThat(assertSucceeded(store.snapshot()).records()).isEqualTo(100);
         assertThat(small.files()).containsKeys("wal-1.ndjson", "wal-3.ndjson");
         assertThat(segments(small)).isEqualTo(3);
         assertThat(store.notices).hasSize(1).first().asString().contains("wal-1.ndjson (", "wal-3.ndjson (");
@@ -547,8 +547,8 @@ class SnapshotTest {
             StorageRig next = rig.restart(disk.afterPowerLoss(() -> true)).opened();
             assertThat(next.value("key1")).isEqualTo("r" + room);
         }
-        assertThat(rig.put("key1", "after")).isNull();
-        assertThat(rig.snapshot().skipped()).isFalse();
+        assertSucceeded(rig.put("key1", "after"));
+        assertThat(assertSucceeded(rig.snapshot()).skipped()).isFalse();
     }
 
     @Test
@@ -556,7 +556,7 @@ class SnapshotTest {
         fill(50);
         disk.limitTo(disk.used() + 500);
         for (int i = 0; i < 5; i++) {
-            assertThat(rig.snapshot()).isNull();
+            assertFailed(rig.snapshot());
         }
         assertThat(disk.files().keySet().stream().filter(name -> name.startsWith("wal-")))
                 .hasSize(2);
@@ -566,7 +566,7 @@ class SnapshotTest {
     void an_fsync_that_fails_under_a_snapshot_ends_the_store() {
         fill(3);
         disk.failSyncsOf(SnapshotWriter.TEMPORARY_FILE::equals);
-        assertThat(rig.snapshot()).isNull();
+        assertFailed(rig.snapshot());
         assertThat(rig.fatal).hasMessageContaining(SnapshotWriter.TEMPORARY_FILE);
         disk.failSyncsOf(name -> false);
         StorageRig next = rig.restart(disk.afterKill()).opened();

@@ -1,5 +1,6 @@
 package io.kvorum.storage.wal;
 
+import static io.kvorum.testing.Futures.assertSucceeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.storage.FsyncPolicy;
@@ -21,8 +22,8 @@ class FsyncPolicyTest {
         FaultyDisk disk = new FaultyDisk();
         StorageSettings settings = StorageRig.with(FsyncPolicy.INTERVAL, 1 << 20, 0, false);
         StorageRig rig = StorageRig.start(disk, settings, new Journal()).opened();
-        assertThat(rig.put("k", "1")).isNull();
-        assertThat(rig.put("k", "2")).isNull();
+        assertSucceeded(rig.put("k", "1"));
+        assertSucceeded(rig.put("k", "2"));
         assertThat(rig.restart(disk.afterPowerLoss(() -> false)).opened().value("k"))
                 .isNull();
         rig.clock.advanceMillis(100);
@@ -62,7 +63,7 @@ class FsyncPolicyTest {
             }
             StorageRig next = rig.restart(disk.afterPowerLoss(random)).opened();
             next.journal.checkNothingInvented(next.engine);
-            assertThat(next.put("k0", "after")).isNull();
+            assertSucceeded(next.put("k0", "after"));
             assertThat(next.restart(disk.afterKill()).opened().engine).isNotNull();
         });
     }
@@ -77,7 +78,7 @@ class FsyncPolicyTest {
                 rig.put("k" + i, "v" + i);
             }
             String actor = rig.engine.actor();
-            assertThat(rig.close()).isNull();
+            assertSucceeded(rig.close());
             StorageRig next = rig.restart(disk.afterPowerLoss(() -> false)).opened();
             next.journal.checkAgainst(next.engine);
             assertThat(next.engine.actor()).isEqualTo(actor);

@@ -1,5 +1,6 @@
 package io.kvorum.storage.wal;
 
+import static io.kvorum.testing.Futures.assertFailed;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,7 +123,7 @@ class OverwriteTest {
         assertThat(outcomes).singleElement().satisfies(outcome -> assertThat(code(outcome))
                 .isEqualTo(FailureCode.OUTCOME_UNKNOWN));
         assertThat(rig.fatal).isSameAs(cause);
-        assertThat(rig.close()).isSameAs(cause);
+        assertThat(assertFailed(rig.close())).isSameAs(cause);
     }
 
     @Test
@@ -163,7 +164,7 @@ class OverwriteTest {
         disk.limitTo(disk.used() - disk.files().get(LOG).length + rig.settings.segmentBytes());
         write("k", "while space is made up to the end of the segment");
         assertThat(outcomes).hasSize(2).containsOnlyNulls();
-        assertThat(code(rig.put("k", "2"))).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.DISK_FULL);
     }
 
     /** What was seen while the disk was full says nothing about the room that it has when the next batch lands. */
@@ -238,7 +239,7 @@ class OverwriteTest {
         assertThat(outcomes).hasSize(2).allMatch(outcome -> code(outcome) == FailureCode.OUTCOME_UNKNOWN);
         assertThat(rig.value("k")).isNull();
         disk.failSyncsOf(name -> false);
-        assertThat(rig.close()).as("a shutdown that was not clean").isInstanceOf(FsyncFailedException.class);
+        assertThat(assertFailed(rig.close())).as("a shutdown that was not clean").isInstanceOf(FsyncFailedException.class);
     }
 
     @Test
@@ -301,6 +302,6 @@ class OverwriteTest {
         disk.limitTo(disk.used());
         rig.clock.advanceMillis(1_000);
         rig.settle();
-        assertThat(code(rig.put("k", "2"))).isEqualTo(FailureCode.DISK_FULL);
+        assertThat(code(assertFailed(rig.put("k", "2")))).isEqualTo(FailureCode.DISK_FULL);
     }
 }
