@@ -200,7 +200,7 @@ public final class InternalRoutes {
         List<KvorumException> refusals = new ArrayList<>(records.good().size());
         List<Record> accepted = new ArrayList<>(records.good().size());
         for (Record record : records.good()) {
-            KvorumException refusal = sender == null ? null : readGate.copyRefusal(record.key());
+            KvorumException refusal = sender == null ? null : readGate.copyRefusal(record.key()).orElse(null);
             refusals.add(refusal);
             if (refusal == null) {
                 accepted.add(record);
@@ -252,7 +252,7 @@ public final class InternalRoutes {
         // Check the gate before reading the records, so that data arriving in between cannot make the refusals wrong.
         List<KvorumException> refusals = readGate.isClosed() ? new ArrayList<>(wanted.size()) : null;
         if (refusals != null) {
-            wanted.forEach(one -> refusals.add(readGate.refusal(one.key())));
+            wanted.forEach(one -> refusals.add(readGate.refusal(one.key()).orElse(null)));
         }
         return fetch(exchange, wanted, deadline)
                 // Records may be missing because a layout switch has moved them to other nodes meanwhile.

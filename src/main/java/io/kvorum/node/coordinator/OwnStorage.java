@@ -1,5 +1,6 @@
 package io.kvorum.node.coordinator;
 
+import java.util.Optional;
 import io.kvorum.bus.BusMessage;
 import io.kvorum.bus.NodeBus;
 import io.kvorum.bus.StorageMessages;
@@ -117,13 +118,13 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** See {@link Replicas#mint}. A refusal by the read gate applies only if this node has a value for the key. */
     Future<Minted> mint(WriteRequest request) {
-        KvorumException refusal = readGate.writeRefusal(request.key());
-        return refusal == null
+        Optional<KvorumException> refusal = readGate.writeRefusal(request.key());
+        return refusal.isEmpty()
                 ? mintUnderCurrentActor(request)
                 : held(request.key(), request.deadlineNanos())
                         .compose(held -> held == null || !held.versioned().hasValue()
                                 ? mintUnderCurrentActor(request)
-                                : Future.failedFuture(refusal));
+                                : Future.failedFuture(refusal.get()));
     }
 
     private Future<Minted> mintUnderCurrentActor(WriteRequest request) {
@@ -238,8 +239,8 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** Reads the local record of a key. Fails while this node may not serve reads of that key. */
     Future<Record> fetch(String key, long deadlineNanos) {
-        KvorumException refusal = readGate.refusal(key);
-        return refusal == null ? held(key, deadlineNanos) : Future.failedFuture(refusal);
+        Optional<KvorumException> refusal = readGate.refusal(key);
+        return refusal.isEmpty() ? held(key, deadlineNanos) : Future.failedFuture(refusal.get());
     }
 
     @Override
@@ -250,7 +251,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
 
     /** See {@link Replicas#look}. */
     Future<Replicas.Look> look(String key, long maxBytes, boolean digested, long deadlineNanos) {
-        if (readGate.refusal(key) != null) {
+        if (readGate.refusal(key).isPresent()) {
             return Future.succeededFuture(Replicas.Look.UNKNOWN);
         }
         return bus.ask(new StorageMessages.Look(key, maxBytes, digested), remaining(deadlineNanos))
@@ -338,7 +339,7 @@ public final class OwnStorage implements PurgeStorage, OldFiles.Storage {
             if (room < 0 || (known != null && known.endsBefore(key.key()))) {
                 break;
             }
-            if (readGate.refusal(key.key()) == null) {
+            if (readGate.refusal(key.key()).isEmpty()) {
                 wanted.add(key.key());
             }
         }

@@ -65,7 +65,7 @@ final class PaxosWrites {
         int place = replicas.nodes().indexOf(context.settings().self());
         // A replica that is still receiving the key may be unable to finish a round, so another should run it.
         KvorumException receiving =
-                request.forwarded() ? context.members().readGate().refusal(request.key()) : null;
+                request.forwarded() ? context.members().readGate().refusal(request.key()).orElse(null) : null;
         List<String> behind =
                 replicas.nodes().subList(place + 1, replicas.nodes().size());
         if (receiving != null && !responsive(behind).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.kvorum.replication.transfer;
 
+import java.util.Optional;
 import io.kvorum.failure.FailureCode;
 import io.kvorum.failure.KvorumException;
 import io.kvorum.replication.trust.Duty;
@@ -114,16 +115,16 @@ public final class ReadGate {
     }
 
     /**
-     * Why this node must not write a key that has values; null if it may. The written record would carry those values
+     * Why this node must not write a key that has values; empty if it may. The written record would carry those values
      * to other nodes unchecked.
      */
-    public KvorumException writeRefusal(String key) {
+    public Optional<KvorumException> writeRefusal(String key) {
         return guardsSiblings && !state.allows(Duty.WRITE_SIBLINGS, key)
-                ? new KvorumException(
+                ? Optional.of(new KvorumException(
                         FailureCode.NOT_READY,
                         "Node " + self + " may have started with outdated data, and has yet to check for keys that"
-                                + " were deleted while it was offline. Use another node")
-                : null;
+                                + " were deleted while it was offline. Use another node"))
+                : Optional.empty();
     }
 
     /** Restricts the keys of which other nodes may store copies here, because purges of the rest do not ask this node. */
@@ -131,13 +132,13 @@ public final class ReadGate {
         accepted = ranges.equals(KeyRanges.ALL) ? KeyRanges.ALL : ranges;
     }
 
-    /** Why another node must not store a copy of the key here; null if it may. */
+    /** Why another node must not store a copy of the key here; empty if it may. */
     @SuppressWarnings("ReferenceEquality") // saves hashing the key on a node that replicates all keys
-    public KvorumException copyRefusal(String key) {
+    public Optional<KvorumException> copyRefusal(String key) {
         KeyRanges ranges = accepted;
         return ranges == KeyRanges.ALL || ranges.contains(key)
-                ? null
-                : new KvorumException(FailureCode.INVALID_REQUEST, "Node " + self + " is not a replica of this key");
+                ? Optional.empty()
+                : Optional.of(new KvorumException(FailureCode.INVALID_REQUEST, "Node " + self + " is not a replica of this key"));
     }
 
     /** Whether this node is receiving all its keys, and has none of them yet. */
@@ -193,16 +194,16 @@ public final class ReadGate {
         return now.passedOver.contains(epoch) ? TransferPage.State.PASSED_OVER : TransferPage.State.WHOLE;
     }
 
-    /** Why this node's record of the key must not count toward a quorum read; null if it may. */
-    public KvorumException refusal(String key) {
+    /** Why this node's record of the key must not count toward a quorum read; empty if it may. */
+    public Optional<KvorumException> refusal(String key) {
         State now = state;
         if (!now.allows(Duty.READ, key)) {
-            return unconfirmedRefusal();
+            return Optional.of(unconfirmedRefusal());
         }
         if (now.held == null || now.held.contains(key)) {
-            return null;
+            return Optional.empty();
         }
-        return new KvorumException(FailureCode.NOT_READY, "Node " + self + " is still receiving this key range");
+        return Optional.of(new KvorumException(FailureCode.NOT_READY, "Node " + self + " is still receiving this key range"));
     }
 
     /**

@@ -87,7 +87,7 @@ class IncarnationMonitorTest {
     }
 
     private boolean answersReads() {
-        return readGate.refusal("key") == null;
+        return readGate.refusal("key").isEmpty();
     }
 
     @Test

@@ -136,12 +136,12 @@ class RangeTransferTest {
         RangeTransfer transfer = joining();
         assertThat(transfer).isNotNull();
         assertThat(events).containsExactly("started [node1, node2, node3] needed 2");
-        assertThat(readGate.refusal("any")).isNotNull();
+        assertThat(readGate.refusal("any")).isPresent();
         end("node1", RECORD);
         assertThat(readGate.isClosed()).isTrue();
         end("node3");
         assertThat(readGate.isClosed()).isFalse();
-        assertThat(readGate.refusal("any")).isNull();
+        assertThat(readGate.refusal("any")).isEmpty();
         assertThat(merged).containsExactly(RECORD);
         assertThat(saved).containsExactly(four);
         assertThat(events).endsWith("finished 1");
@@ -580,7 +580,7 @@ class RangeTransferTest {
 
         assertThat(events).containsExactly("started [node1, node2] needed 1");
         assertThat(call("node2").request().held().ids()).isEmpty();
-        assertThat(readGate.refusal("any")).isNull();
+        assertThat(readGate.refusal("any")).isEmpty();
         assertThat(readGate.stateSince(left.epoch())).isEqualTo(State.GAINING);
         assertThat(saved).isEmpty();
         end("node2", RECORD);
@@ -639,8 +639,8 @@ class RangeTransferTest {
         transfer.changed(left, ring(five), ring(left));
         assertThat(events).containsExactly("started [node1, node2, node3, node5] needed 3");
         assertThat(call("node5").request().held().ids()).containsExactly("node1", "node2", "node3", "node4", "node5");
-        assertThat(readGate.refusal(kept)).isNull();
-        assertThat(readGate.refusal(gained)).isNotNull();
+        assertThat(readGate.refusal(kept)).isEmpty();
+        assertThat(readGate.refusal(gained)).isPresent();
     }
 
     @Test

@@ -66,8 +66,7 @@ class ReadGateThreadsTest {
 
         @Operation
         public String refusal() {
-            KvorumException refusal = readGate.refusal("key");
-            return refusal == null ? "none" : refusal.getMessage();
+            return readGate.refusal("key").map(KvorumException::getMessage).orElse("none");
         }
     }
 }

@@ -187,7 +187,7 @@ public record LastingDeaths(
     private static void requireNotServed(SimNode node, String key) {
         if (node.isUp()
                 && !node.state(key).values().isEmpty()
-                && node.process().coordinator().members().readGate().refusal(key) == null) {
+                && node.process().coordinator().members().readGate().refusal(key).isEmpty()) {
             throw new Violation(Promise.NO_DELETE_UNDONE, node.id() + " serves " + key + " from its old files");
         }
     }

@@ -161,7 +161,7 @@ public final class VoteGate {
         if (!now.hasVote(key)) {
             return watch.refuse("cannot yet serve conditional writes or linearizable reads for this key");
         }
-        return readGate.refusal(key);
+        return readGate.refusal(key).orElse(null);
     }
 
     /** Wraps a response so that its failure names the remedy if the key's voters are lost. */
